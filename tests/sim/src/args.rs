@@ -133,7 +133,7 @@ fn one(args: &Args, seed: u64, mutant: Option<Mutant>) -> bool {
     say(&format!("seed {seed}: {steps} steps in {took} s of its time, {:?}", outcome.counts));
     let failed = !outcome.violations.is_empty();
     if failed {
-        tell(&case, keep, outcome, args.shrink);
+        report(&case, keep, outcome, args.shrink);
     }
     failed
 }
@@ -162,7 +162,7 @@ fn many(args: &Args) -> bool {
         (None, None) => (0, SEEDS),
     };
     let (done, failed) = (AtomicU64::new(0), AtomicBool::new(false));
-    let (counts, told) = (Mutex::new(Counts::default()), Mutex::new(()));
+    let (counts, output) = (Mutex::new(Counts::default()), Mutex::new(()));
     each(from..to, args.jobs.max(1), |seed| {
         if until.is_some_and(|until| Instant::now() >= until) {
             return false;
@@ -173,8 +173,8 @@ fn many(args: &Args) -> bool {
         *lock(&counts) += outcome.counts;
         if !outcome.violations.is_empty() {
             failed.store(true, Relaxed);
-            let _one_at_a_time = lock(&told);
-            tell(&case, Keep::all(&case), outcome, args.shrink);
+            let _one_at_a_time = lock(&output);
+            report(&case, Keep::all(&case), outcome, args.shrink);
         }
         true
     });
@@ -185,7 +185,7 @@ fn many(args: &Args) -> bool {
 }
 
 /// Prints what a case violated, and how to reproduce it.
-fn tell(case: &Case, keep: Keep, outcome: Outcome, is_to_shrink: bool) {
+fn report(case: &Case, keep: Keep, outcome: Outcome, is_to_shrink: bool) {
     let (keep, outcome) = if is_to_shrink { shrink(case, keep, outcome) } else { (keep, outcome) };
     say(&format!("seed {} fails:", case.seed));
     for violation in outcome.violations.iter().take(5) {

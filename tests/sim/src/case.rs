@@ -7,7 +7,7 @@ use std::time::Duration;
 use vs_core::mutant::Mutant;
 use vsd_core::meta::table::SettingName;
 
-use crate::net::Weather;
+use crate::net::NetConditions;
 
 /// The cluster of a case.
 #[derive(Clone, Debug)]
@@ -20,7 +20,7 @@ pub struct Shape {
     pub reserve_bytes: u64,
     /// The rate of compaction. Slow, so that much can happen during it.
     pub compact_bytes_per_s: u64,
-    pub weather: Weather,
+    pub weather: NetConditions,
     /// The longest delay before a node applies a committed entry.
     pub apply_pace: Duration,
     /// Records per housekeeping step.
@@ -66,7 +66,7 @@ pub enum Fault {
         by_ms: u64,
         lasts: Duration,
     },
-    Weather {
+    NetConditions {
         lost_permille: u64,
         doubled_permille: u64,
         late_permille: u64,
@@ -137,7 +137,7 @@ impl Fault {
             | Self::LoseDisk { node }
             | Self::LoseMachine { node }
             | Self::ClockJump { node, .. } => Some(node),
-            Self::Partition { .. } | Self::Weather { .. } | Self::LogStall { .. } | Self::LeaderFalls => None,
+            Self::Partition { .. } | Self::NetConditions { .. } | Self::LogStall { .. } | Self::LeaderFalls => None,
         }
     }
 
@@ -175,7 +175,7 @@ pub(crate) const MOMENTS: &[Moment] = &[
 
 /// When a fault occurs: at a time, or just after the next such moment after that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Strike {
+pub struct Trigger {
     pub at: Duration,
     pub on: Option<Moment>,
     pub fault: Fault,
@@ -184,7 +184,7 @@ pub struct Strike {
 /// What users and operators do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Act {
-    Upload { film: u64, node: u64, redundancy: u64 },
+    Upload { file: u64, node: u64, redundancy: u64 },
     Read { video: u64, node: u64 },
     Play { video: u64, node: u64 },
     Trash { video: u64 },
@@ -209,7 +209,7 @@ pub enum Act {
 pub struct Case {
     pub seed: u64,
     pub shape: Shape,
-    pub faults: Vec<Strike>,
+    pub faults: Vec<Trigger>,
     pub acts: Vec<(Duration, Act)>,
     /// The injected bug.
     pub mutant: Option<Mutant>,

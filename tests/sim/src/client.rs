@@ -18,12 +18,12 @@ use vsd_core::{
 use crate::{
     case::Act,
     draw::MACHINES_MAX,
-    film::Film,
     invariant::con3,
     kernel::WORLD,
+    media_file::MediaFile,
     message::{Reply, Request},
-    net::End,
-    node::care::Care,
+    net::Endpoint,
+    node::maintain_node::MaintenanceRequest,
     promise::{Change, Level, OrderId},
     random::Stream,
     session::{ATTEMPTS_MAX, Outcome, PAUSE},
@@ -51,7 +51,7 @@ const COMMANDS_MAX: u64 = 4;
 #[derive(Clone)]
 pub struct Client {
     pub(crate) world: Arc<World>,
-    pub(crate) end: End,
+    pub(crate) end: Endpoint,
     pub(crate) number: usize,
 }
 
@@ -63,11 +63,11 @@ impl std::fmt::Debug for Client {
 
 impl World {
     /// Starts all user actions at their times.
-    pub(crate) fn populate(self: &Arc<Self>) {
+    pub(crate) fn start_clients(self: &Arc<Self>) {
         for (number, (at, act)) in self.case().acts.clone().into_iter().enumerate() {
             let world = Arc::clone(self);
             self.kernel.after(at, move || {
-                let client = Client { world: Arc::clone(&world), end: End::Client(number), number };
+                let client = Client { world: Arc::clone(&world), end: Endpoint::Client(number), number };
                 world.trace.say(|| format!("c{number} {act:?}"));
                 world.kernel.spawn(WORLD, async move { client.act(act).await });
             });
@@ -77,7 +77,7 @@ impl World {
 
 impl Client {
     pub(crate) fn new(world: &Arc<World>, number: usize) -> Self {
-        Self { world: Arc::clone(world), end: End::Client(number), number }
+        Self { world: Arc::clone(world), end: Endpoint::Client(number), number }
     }
 
     pub(crate) fn say(&self, line: impl FnOnce() -> String) {
@@ -95,7 +95,7 @@ impl Client {
 
     async fn act(self, act: Act) {
         match act {
-            Act::Upload { film, node, redundancy } => self.upload(film, node, redundancy).await,
+            Act::Upload { file, node, redundancy } => self.upload(file, node, redundancy).await,
             Act::Read { video, node } => {
                 if let Some(video) = self.some_video(video) {
                     self.read(video, self.choose(node)).await;
@@ -125,9 +125,9 @@ impl Client {
                     self.world.start_node(machine.at);
                 }
             }
-            Act::Drain { node } => self.wish(node, DesiredState::Draining).await,
-            Act::Undrain { node } => self.wish(node, DesiredState::In).await,
-            Act::Remove { node } => self.wish(node, DesiredState::Out).await,
+            Act::Drain { node } => self.set_desired_state(node, DesiredState::Draining).await,
+            Act::Undrain { node } => self.set_desired_state(node, DesiredState::In).await,
+            Act::Remove { node } => self.set_desired_state(node, DesiredState::Out).await,
             Act::SetWeight { node, milli } => {
                 let Some(node) = self.some_node(node) else { return };
                 let weight_milli = u32::try_from(milli).ok();
@@ -137,13 +137,13 @@ impl Client {
             Act::Job { job, action } => self.control_job(job, action).await,
             Act::StopMoves => self.stop_moves().await,
             Act::StartMoves => self.start_moves().await,
-            Act::Scrub { node } => self.care(node, Care::Scrub),
-            Act::Compact { node } => self.care(node, Care::Compact),
+            Act::Scrub { node } => self.maintain_node(node, MaintenanceRequest::Scrub),
+            Act::Compact { node } => self.maintain_node(node, MaintenanceRequest::Compact),
         }
     }
 
     /// Starts, pauses or stops maintenance of a node.
-    fn care(&self, number: u64, order: Care) {
+    fn maintain_node(&self, number: u64, order: MaintenanceRequest) {
         let node = self.world.machine(self.choose(number)).and_then(|machine| machine.node());
         if let Some(store) = node.as_ref().and_then(|node| node.store()) {
             store.order(order);
@@ -194,7 +194,7 @@ impl Client {
     }
 
     /// At least one node stays.
-    async fn wish(&self, number: u64, wish: DesiredState) {
+    async fn set_desired_state(&self, number: u64, set_desired_state: DesiredState) {
         let Some(node) = self.some_node(number) else { return };
         let staying = {
             let state = self.world.log.truth().snapshot();
@@ -204,25 +204,25 @@ impl Client {
                 .filter(|record| !record.removed && record.desired_state == DesiredState::In && record.id != node)
                 .count()
         };
-        if wish == DesiredState::In || staying > 0 {
-            self.order(Command::NodeSetDesiredState { node, desired_state: wish }).await;
+        if set_desired_state == DesiredState::In || staying > 0 {
+            self.order(Command::NodeSetDesiredState { node, desired_state: set_desired_state }).await;
         }
     }
 
-    async fn upload(&self, film: u64, node: u64, redundancy: u64) {
-        let film = Film::new(self.world.seed(), film);
-        let mut dice = Stream::of(self.world.seed(), &format!("upload {}", self.number));
-        let upload = UploadId::from_random(dice.bytes());
+    async fn upload(&self, file: u64, node: u64, redundancy: u64) {
+        let file = MediaFile::new(self.world.seed(), file);
+        let mut rng = Stream::of(self.world.seed(), &format!("upload {}", self.number));
+        let upload = UploadId::from_random(rng.bytes());
         let machine = self.choose(node);
         let Some(holder) = self.world.machine(machine).and_then(|machine| machine.id()) else { return };
-        let bytes = film.original();
-        let keep_original = !dice.permille(DROPPED_PERMILLE);
-        let offered_sha256 = dice.permille(OFFERED_PERMILLE).then(|| Hash::of(&bytes));
+        let bytes = file.original();
+        let keep_original = !rng.permille(DROPPED_PERMILLE);
+        let offered_sha256 = rng.permille(OFFERED_PERMILLE).then(|| Hash::of(&bytes));
         let given_up =
-            if dice.permille(ABORTED_PERMILLE) { dice.pick(&[Step::Begun, Step::Sent, Step::Finished]) } else { None };
+            if rng.permille(ABORTED_PERMILLE) { rng.pick(&[Step::Begun, Step::Sent, Step::Finished]) } else { None };
         let begin = UploadBegin {
             upload,
-            video: VideoId::from_random(dice.bytes()),
+            video: VideoId::from_random(rng.bytes()),
             node: holder,
             file_name: "film".to_owned(),
             title: format!("film {}", self.number),
@@ -231,10 +231,10 @@ impl Client {
             size: Some(bytes.len() as u64),
             options: TrackOptions { renditions: Vec::new(), keep_original },
             redundancy: redundancy_of(redundancy),
-            on_duplicate: if dice.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
+            on_duplicate: if rng.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
             offered_sha256,
         };
-        let order = self.world.oracle.uploading(film);
+        let order = self.world.oracle.uploading(file);
         let mut sent = false;
         for _ in 0..ATTEMPTS_MAX {
             match self.ask(machine, Request::Begin(Box::new(begin.clone()))).await {
@@ -266,16 +266,16 @@ impl Client {
         if given_up.is_some() {
             self.order(Command::UploadAbort { upload }).await;
         }
-        self.watch(upload, (film, order), keep_original).await;
+        self.watch(upload, (file, order), keep_original).await;
     }
 
-    async fn send(&self, machine: usize, upload: UploadId, film: &bytes::Bytes) -> bool {
-        let append = Request::Append { upload, film: film.clone() };
+    async fn send(&self, machine: usize, upload: UploadId, file: &bytes::Bytes) -> bool {
+        let append = Request::Append { upload, file: file.clone() };
         matches!(self.ask(machine, append).await, Some(Reply::Appended(Ok(()))))
     }
 
     /// Watches an upload, and checks what the cluster reports about it.
-    async fn watch(&self, upload: UploadId, of: (Film, OrderId), keeps_original: bool) {
+    async fn watch(&self, upload: UploadId, of: (MediaFile, OrderId), keeps_original: bool) {
         let oracle = &self.world.oracle;
         for attempt in 0..ATTEMPTS_MAX * 4 {
             self.world.kernel.sleep(PAUSE).await;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use vsd_core::meta::table::SettingName;
 
 use crate::{
-    case::{Act, Case, Fault, MOMENTS, Shape, Strike},
-    net::Weather,
+    case::{Act, Case, Fault, MOMENTS, Shape, Trigger},
+    net::NetConditions,
     random::Stream,
 };
 
@@ -19,10 +19,10 @@ const COMPACT_BYTES_PER_S: &[u64] = &[KIB, 4 * KIB, 32 * KIB];
 
 /// The kind of a case. In the usual one anything may happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Genre {
+enum CaseKind {
     Usual,
     /// Clients play videos while nodes go down and come back.
-    Matinee,
+    Playback,
     /// The same with one long network partition.
     Parted,
     /// Replicas are damaged silently, then nodes are removed until there are fewer nodes than replicas.
@@ -30,14 +30,14 @@ enum Genre {
 }
 
 /// How many cases in a thousand have each of the other kinds.
-const GENRES: &[(Genre, u64)] = &[(Genre::Matinee, 50), (Genre::Parted, 30), (Genre::Shrinking, 40)];
+const CASE_KINDS: &[(CaseKind, u64)] = &[(CaseKind::Playback, 50), (CaseKind::Parted, 30), (CaseKind::Shrinking, 40)];
 
-impl Genre {
-    fn drawn(dice: &mut Stream) -> Self {
-        let mut drawn = dice.between(0, 999);
-        for (genre, permille) in GENRES {
+impl CaseKind {
+    fn drawn(rng: &mut Stream) -> Self {
+        let mut drawn = rng.between(0, 999);
+        for (kind, permille) in CASE_KINDS {
             if drawn < *permille {
-                return *genre;
+                return *kind;
             }
             drawn -= permille;
         }
@@ -50,22 +50,22 @@ impl Case {
     pub fn new(seed: u64) -> Self {
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
         let (mut of_faults, mut of_acts) = (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
-        let genre = Genre::drawn(&mut Stream::of(seed, "genre"));
-        if genre != Genre::Usual {
-            shape.weather = Weather { lost_permille: 0, late_permille: 0, ..shape.weather };
-            shape.machines = match genre {
-                Genre::Shrinking => 2 + shape.machines % 2,
+        let kind = CaseKind::drawn(&mut Stream::of(seed, "genre"));
+        if kind != CaseKind::Usual {
+            shape.weather = NetConditions { lost_permille: 0, late_permille: 0, ..shape.weather };
+            shape.machines = match kind {
+                CaseKind::Shrinking => 2 + shape.machines % 2,
                 _ => shape.machines.max(3),
             };
         }
-        let (faults, acts) = match genre {
-            Genre::Usual => (faults(&mut of_faults, &shape), acts(&mut of_acts, &shape)),
-            Genre::Matinee => {
+        let (faults, acts) = match kind {
+            CaseKind::Usual => (faults(&mut of_faults, &shape), acts(&mut of_acts, &shape)),
+            CaseKind::Playback => {
                 let count = of_faults.between(1, 3);
-                (struck(&mut of_faults, AWAY, count, &shape), matinee(&mut of_acts, &shape))
+                (struck(&mut of_faults, AWAY, count, &shape), playback(&mut of_acts, &shape))
             }
-            Genre::Parted => (struck(&mut of_faults, PARTED, 1, &shape), matinee(&mut of_acts, &shape)),
-            Genre::Shrinking => {
+            CaseKind::Parted => (struck(&mut of_faults, PARTED, 1, &shape), playback(&mut of_acts, &shape)),
+            CaseKind::Shrinking => {
                 let count = of_faults.between(5, 15);
                 (struck(&mut of_faults, ROT, count, &shape), shrinking(&mut of_acts, &shape))
             }
@@ -75,47 +75,47 @@ impl Case {
 }
 
 impl Shape {
-    fn drawn(dice: &mut Stream) -> Self {
-        let few = dice.permille(750);
-        let machines = dice.between(1, if few { 6 } else { MACHINES_MAX as u64 });
-        let small_disks = dice.permille(150);
-        let length = dice.duration(Duration::from_secs(30), Duration::from_secs(180));
-        let seconds = |dice: &mut Stream, min: u64, max: u64| dice.between(min, max) * 1_000;
+    fn drawn(rng: &mut Stream) -> Self {
+        let few = rng.permille(750);
+        let machines = rng.between(1, if few { 6 } else { MACHINES_MAX as u64 });
+        let small_disks = rng.permille(150);
+        let length = rng.duration(Duration::from_secs(30), Duration::from_secs(180));
+        let seconds = |rng: &mut Stream, min: u64, max: u64| rng.between(min, max) * 1_000;
         let settings = vec![
-            (SettingName::RepairGrace, seconds(dice, 5, 60)),
-            (SettingName::DropDelay, if dice.permille(500) { seconds(dice, 1, 3) } else { seconds(dice, 4, 30) }),
-            (SettingName::UploadLease, seconds(dice, 2, 10)),
+            (SettingName::RepairGrace, seconds(rng, 5, 60)),
+            (SettingName::DropDelay, if rng.permille(500) { seconds(rng, 1, 3) } else { seconds(rng, 4, 30) }),
+            (SettingName::UploadLease, seconds(rng, 2, 10)),
             // longer than any message delay
-            (SettingName::ClientExpiry, seconds(dice, 95, 200)),
+            (SettingName::ClientExpiry, seconds(rng, 95, 200)),
             (SettingName::UploadExpiry, 300_000),
-            (SettingName::TrashKeep, seconds(dice, 20, 300)),
-            (SettingName::PolicyMinAge, seconds(dice, 0, 120)),
-            (SettingName::PolicyHotViews, dice.between(10, 1_000)),
-            (SettingName::PolicyColdViews, dice.between(0, 10)),
-            (SettingName::RepairConcurrency, dice.between(1, 6)),
-            (SettingName::RepairRate, if dice.permille(300) { 64 * KIB } else { 64 * MIB }),
+            (SettingName::TrashKeep, seconds(rng, 20, 300)),
+            (SettingName::PolicyMinAge, seconds(rng, 0, 120)),
+            (SettingName::PolicyHotViews, rng.between(10, 1_000)),
+            (SettingName::PolicyColdViews, rng.between(0, 10)),
+            (SettingName::RepairConcurrency, rng.between(1, 6)),
+            (SettingName::RepairRate, if rng.permille(300) { 64 * KIB } else { 64 * MIB }),
         ];
-        let rough = dice.permille(400);
-        let weather = Weather {
-            delay_min: Duration::from_micros(dice.between(100, 1_000)),
-            delay_max: Duration::from_millis(dice.between(1, if rough { 200 } else { 20 })),
-            lost_permille: if rough { dice.between(0, 30) } else { 0 },
-            doubled_permille: if rough { dice.between(0, 50) } else { 0 },
-            late_permille: if rough { dice.between(0, 10) } else { 0 },
-            late_max: Duration::from_secs(dice.between(1, 90)),
+        let rough = rng.permille(400);
+        let weather = NetConditions {
+            delay_min: Duration::from_micros(rng.between(100, 1_000)),
+            delay_max: Duration::from_millis(rng.between(1, if rough { 200 } else { 20 })),
+            lost_permille: if rough { rng.between(0, 30) } else { 0 },
+            doubled_permille: if rough { rng.between(0, 50) } else { 0 },
+            late_permille: if rough { rng.between(0, 10) } else { 0 },
+            late_max: Duration::from_secs(rng.between(1, 90)),
         };
-        let is_lagging = dice.permille(200);
+        let is_lagging = rng.permille(200);
         Self {
             machines: usize::try_from(machines).unwrap_or(1),
-            zones: usize::try_from(dice.between(1, 3)).unwrap_or(1),
-            drives: if dice.permille(250) { 2 } else { 1 },
-            disk_bytes: if small_disks { dice.between(MIB, 4 * MIB) } else { 64 * MIB },
-            superblock_bytes: if dice.permille(500) { 96 * KIB } else { dice.between(2, 16) * 64 * KIB },
+            zones: usize::try_from(rng.between(1, 3)).unwrap_or(1),
+            drives: if rng.permille(250) { 2 } else { 1 },
+            disk_bytes: if small_disks { rng.between(MIB, 4 * MIB) } else { 64 * MIB },
+            superblock_bytes: if rng.permille(500) { 96 * KIB } else { rng.between(2, 16) * 64 * KIB },
             reserve_bytes: 64 * KIB,
-            compact_bytes_per_s: dice.pick(COMPACT_BYTES_PER_S).copied().unwrap_or(KIB),
+            compact_bytes_per_s: rng.pick(COMPACT_BYTES_PER_S).copied().unwrap_or(KIB),
             weather,
-            apply_pace: Duration::from_millis(dice.between(1, if is_lagging { 1_500 } else { 50 })),
-            step_records: if dice.permille(500) { 200 } else { u32::try_from(dice.between(1, 20)).unwrap_or(1) },
+            apply_pace: Duration::from_millis(rng.between(1, if is_lagging { 1_500 } else { 50 })),
+            step_records: if rng.permille(500) { 200 } else { u32::try_from(rng.between(1, 20)).unwrap_or(1) },
             settings,
             length,
         }
@@ -129,9 +129,9 @@ const MANY_EVENTS: u64 = 40;
 /// Generates an event of one kind.
 type Draw<T> = fn(&mut Stream) -> T;
 
-fn lasting(dice: &mut Stream) -> Duration {
-    let long = dice.permille(300);
-    dice.duration(Duration::from_millis(200), Duration::from_secs(if long { 90 } else { 12 }))
+fn lasting(rng: &mut Stream) -> Duration {
+    let long = rng.permille(300);
+    rng.duration(Duration::from_millis(200), Duration::from_secs(if long { 90 } else { 12 }))
 }
 
 /// Only nodes that are down for longer than players buffer.
@@ -141,8 +141,8 @@ const AWAY: &[Draw<Fault>] = &[
     |d| Fault::Freeze { node: d.roll(), frozen: away(d) },
 ];
 
-fn away(dice: &mut Stream) -> Duration {
-    dice.duration(Duration::from_secs(5), Duration::from_secs(60))
+fn away(rng: &mut Stream) -> Duration {
+    rng.duration(Duration::from_secs(5), Duration::from_secs(60))
 }
 
 /// Only partitions that last long enough for every node to notice.
@@ -162,7 +162,7 @@ const FAULTS: &[Draw<Fault>] = &[
     |d| Fault::Deaf { from: d.roll(), to: d.roll(), lasts: lasting(d) },
     |d| Fault::SlowNode { node: d.roll(), by_ms: d.between(10, 3_000), lasts: lasting(d) },
     |d| Fault::SlowDisk { node: d.roll(), by_ms: d.between(10, 8_000), lasts: lasting(d) },
-    |d| Fault::Weather {
+    |d| Fault::NetConditions {
         lost_permille: d.between(0, 200),
         doubled_permille: d.between(0, 200),
         late_permille: d.between(0, 100),
@@ -231,89 +231,89 @@ const THEMES: &[&[Draw<Act>]] = &[
 ];
 
 /// Some of the kinds, with as many events as the case has, in order of time.
-fn mixed<T: Copy>(dice: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
-    let share = dice.between(100, 900);
-    let mut chosen: Vec<_> = kinds.iter().copied().filter(|_| dice.permille(share)).collect();
-    chosen.extend(kinds.get(dice.below(kinds.len())));
-    drawn(dice, &chosen, count, shape)
+fn mixed<T: Copy>(rng: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
+    let share = rng.between(100, 900);
+    let mut chosen: Vec<_> = kinds.iter().copied().filter(|_| rng.permille(share)).collect();
+    chosen.extend(kinds.get(rng.below(kinds.len())));
+    drawn(rng, &chosen, count, shape)
 }
 
-fn drawn<T: Copy>(dice: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
+fn drawn<T: Copy>(rng: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
     let mut drawn: Vec<_> = (0..count)
         .map(|_| {
-            let kind = kinds[dice.below(kinds.len())];
-            (dice.duration(Duration::from_secs(2), shape.length), kind(dice))
+            let kind = kinds[rng.below(kinds.len())];
+            (rng.duration(Duration::from_secs(2), shape.length), kind(rng))
         })
         .collect();
     drawn.sort_by_key(|(at, _)| *at);
     drawn
 }
 
-fn faults(dice: &mut Stream, shape: &Shape) -> Vec<Strike> {
-    let count = match dice.between(0, 9) {
+fn faults(rng: &mut Stream, shape: &Shape) -> Vec<Trigger> {
+    let count = match rng.between(0, 9) {
         0 => 0,
-        1 => dice.between(MANY_EVENTS / 2, MANY_EVENTS),
-        _ => dice.between(1, 14),
+        1 => rng.between(MANY_EVENTS / 2, MANY_EVENTS),
+        _ => rng.between(1, 14),
     };
-    let drawn = mixed(dice, FAULTS, count, shape).into_iter();
-    let strike = |(at, fault)| {
-        let on = if dice.permille(500) { dice.pick(MOMENTS).copied() } else { None };
-        Strike { at, on, fault }
+    let drawn = mixed(rng, FAULTS, count, shape).into_iter();
+    let inject_fault = |(at, fault)| {
+        let on = if rng.permille(500) { rng.pick(MOMENTS).copied() } else { None };
+        Trigger { at, on, fault }
     };
-    drawn.map(strike).collect()
+    drawn.map(inject_fault).collect()
 }
 
 /// Faults at fixed times.
-fn struck(dice: &mut Stream, kinds: &[Draw<Fault>], count: u64, shape: &Shape) -> Vec<Strike> {
-    let strikes = drawn(dice, kinds, count, shape).into_iter();
-    strikes.map(|(at, fault)| Strike { at, on: None, fault }).collect()
+fn struck(rng: &mut Stream, kinds: &[Draw<Fault>], count: u64, shape: &Shape) -> Vec<Trigger> {
+    let strikes = drawn(rng, kinds, count, shape).into_iter();
+    strikes.map(|(at, fault)| Trigger { at, on: None, fault }).collect()
 }
 
 /// Early uploads, and many clients that play them.
-fn matinee(dice: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
-    let mut acts: Vec<_> = (1..=dice.between(1, 4))
-        .map(|film| {
-            let at = dice.duration(Duration::from_secs(1), Duration::from_secs(3));
-            (at, Act::Upload { film, node: dice.roll(), redundancy: dice.roll() })
+fn playback(rng: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
+    let mut acts: Vec<_> = (1..=rng.between(1, 4))
+        .map(|file| {
+            let at = rng.duration(Duration::from_secs(1), Duration::from_secs(3));
+            (at, Act::Upload { file, node: rng.roll(), redundancy: rng.roll() })
         })
         .collect();
-    let count = dice.between(8, 24);
-    acts.extend(drawn(dice, &[PLAY], count, shape));
+    let count = rng.between(8, 24);
+    acts.extend(drawn(rng, &[PLAY], count, shape));
     acts.sort_by_key(|(at, _)| *at);
     acts
 }
 
 /// Videos on every node, and nodes that are removed.
-fn shrinking(dice: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
+fn shrinking(rng: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
     let redundancy = shape.machines as u64;
-    let uploads = (1..=dice.between(1, 3)).map(|film| {
-        let at = dice.duration(Duration::from_secs(1), Duration::from_secs(3));
-        (at, Act::Upload { film, node: dice.roll(), redundancy })
+    let uploads = (1..=rng.between(1, 3)).map(|file| {
+        let at = rng.duration(Duration::from_secs(1), Duration::from_secs(3));
+        (at, Act::Upload { file, node: rng.roll(), redundancy })
     });
     let mut acts: Vec<_> = uploads.collect();
-    acts.push((shape.length.mul_f64(0.8), REMOVE(dice)));
+    acts.push((shape.length.mul_f64(0.8), REMOVE(rng)));
     acts
 }
 
-fn acts(dice: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
-    let theme = if dice.permille(THEME_PERMILLE) { dice.pick(THEMES).copied() } else { None };
-    let films = dice.between(1, if theme.is_some() { 2 } else { 6 });
-    let uploads = (0..dice.between(1, 8)).map(|_| {
-        let film = dice.between(1, films);
-        let early = dice.permille(500);
+fn acts(rng: &mut Stream, shape: &Shape) -> Vec<(Duration, Act)> {
+    let theme = if rng.permille(THEME_PERMILLE) { rng.pick(THEMES).copied() } else { None };
+    let files = rng.between(1, if theme.is_some() { 2 } else { 6 });
+    let uploads = (0..rng.between(1, 8)).map(|_| {
+        let file = rng.between(1, files);
+        let early = rng.permille(500);
         let latest = if early { Duration::from_secs(10) } else { shape.length };
-        let at = dice.duration(Duration::from_secs(1), latest);
-        (at, Act::Upload { film, node: dice.roll(), redundancy: dice.roll() })
+        let at = rng.duration(Duration::from_secs(1), latest);
+        (at, Act::Upload { file, node: rng.roll(), redundancy: rng.roll() })
     });
     let mut acts: Vec<_> = uploads.collect();
     acts.extend(match theme {
         Some(theme) => {
-            let count = dice.between(MANY_EVENTS / 2, MANY_EVENTS);
-            drawn(dice, theme, count, shape)
+            let count = rng.between(MANY_EVENTS / 2, MANY_EVENTS);
+            drawn(rng, theme, count, shape)
         }
         None => {
-            let count = dice.between(0, 12);
-            mixed(dice, ACTS, count, shape)
+            let count = rng.between(0, 12);
+            mixed(rng, ACTS, count, shape)
         }
     });
     acts.sort_by_key(|(at, _)| *at);

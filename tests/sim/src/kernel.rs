@@ -350,15 +350,15 @@ impl<T: Clone> Watched<T> {
         wakers.into_iter().for_each(Waker::wake);
     }
 
-    pub fn wait_for<F: Fn(&T) -> bool>(&self, wanted: F) -> WaitFor<'_, T, F> {
-        WaitFor { of: self, wanted }
+    pub fn wait_for<F: Fn(&T) -> bool>(&self, condition: F) -> WaitFor<'_, T, F> {
+        WaitFor { of: self, condition }
     }
 }
 
 #[derive(Debug)]
 pub struct WaitFor<'a, T, F> {
     of: &'a Watched<T>,
-    wanted: F,
+    condition: F,
 }
 
 impl<T: Clone, F: Fn(&T) -> bool> Future for WaitFor<'_, T, F> {
@@ -366,7 +366,7 @@ impl<T: Clone, F: Fn(&T) -> bool> Future for WaitFor<'_, T, F> {
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<T> {
         let mut inner = lock(&self.of.0);
-        if (self.wanted)(&inner.0) {
+        if (self.condition)(&inner.0) {
             return Poll::Ready(inner.0.clone());
         }
         inner.1.push(cx.waker().clone());

@@ -34,19 +34,19 @@ use crate::{
 /// How often the leader is checked.
 const LOOK: Duration = Duration::from_millis(250);
 /// A leader may be disconnected from the majority for this long before another one is elected.
-const PATIENCE_MIN: Duration = Duration::from_millis(800);
-const PATIENCE_MAX: Duration = Duration::from_millis(2_500);
+const ELECTION_TIMEOUT_MIN: Duration = Duration::from_millis(800);
+const ELECTION_TIMEOUT_MAX: Duration = Duration::from_millis(2_500);
 /// How long a majority takes to write an entry.
 const WRITE_MIN: Duration = Duration::from_micros(500);
 const WRITE_MAX: Duration = Duration::from_millis(8);
 
-type Told = oneshot::Sender<Result<Response, NotProposed>>;
+type ResultSender = oneshot::Sender<Result<Response, NotProposed>>;
 
 /// Proposed, but not committed.
 struct Pending {
     entry: CommandEntry,
     ready: Duration,
-    tell: Told,
+    sender: ResultSender,
 }
 
 struct State {
@@ -63,7 +63,7 @@ struct State {
     leaderless: Option<(Duration, Duration)>,
     /// Nothing is committed before.
     stalled_until: Duration,
-    dice: Stream,
+    rng: Stream,
 }
 
 pub struct Log(Mutex<State>);
@@ -76,7 +76,7 @@ impl std::fmt::Debug for Log {
 
 impl Log {
     /// A log that starts with these entries.
-    pub(crate) fn new(truth: Replica, entries: Vec<Arc<CommandEntry>>, digests: Vec<u64>, dice: Stream) -> Self {
+    pub(crate) fn new(truth: Replica, entries: Vec<Arc<CommandEntry>>, digests: Vec<u64>, rng: Stream) -> Self {
         Self(Mutex::new(State {
             entries,
             digests,
@@ -87,7 +87,7 @@ impl Log {
             pending: VecDeque::new(),
             leaderless: None,
             stalled_until: Duration::ZERO,
-            dice,
+            rng,
         }))
     }
 
@@ -140,7 +140,7 @@ impl Log {
         self.state().stalled_until = until;
     }
 
-    pub(crate) fn set_patience_over(&self) {
+    pub(crate) fn expire_election_timeout(&self) {
         let mut state = self.state();
         state.leaderless = Some((Duration::ZERO, Duration::ZERO));
     }
@@ -151,7 +151,7 @@ impl World {
     fn has_majority(&self, node: NodeId, voters: &BTreeSet<NodeId>) -> bool {
         let Some(machine) = self.machine_of(node).filter(|at| self.runs(*at, node)) else { return false };
         let hears = |voter: &&NodeId| {
-            self.machine_of(**voter).is_some_and(|at| self.runs(at, **voter) && self.hear_each_other(machine, at))
+            self.machine_of(**voter).is_some_and(|at| self.runs(at, **voter) && self.are_connected(machine, at))
         };
         voters.iter().filter(hears).count() > voters.len() / 2
     }
@@ -178,8 +178,8 @@ impl World {
         let is_stalled = self.kernel.now() < state.stalled_until;
         let voters = state.voters.clone();
         drop(state);
-        let leads = leader.is_some_and(|leader| self.is_as_elected(leader));
-        leads && !is_stalled && self.has_majority(node, &voters)
+        let known_leader = leader.is_some_and(|leader| self.is_as_elected(leader));
+        known_leader && !is_stalled && self.has_majority(node, &voters)
     }
 
     /// Whether a majority of these nodes receives this one's messages now.
@@ -194,28 +194,28 @@ impl World {
         term: u64,
         entry: CommandEntry,
     ) -> oneshot::Receiver<Result<Response, NotProposed>> {
-        let (tell, told) = oneshot::channel();
+        let (sender, receiver) = oneshot::channel();
         let mut state = self.log.state();
         if state.leader.is_some_and(|(leader, _)| leader == node) && state.term == term {
-            let took = state.dice.duration(WRITE_MIN, WRITE_MAX);
+            let took = state.rng.duration(WRITE_MIN, WRITE_MAX);
             let ready = self.kernel.now() + took;
-            state.pending.push_back(Pending { entry, ready, tell });
+            state.pending.push_back(Pending { entry, ready, sender });
             drop(state);
             let world = Arc::clone(self);
             self.kernel.after(took, move || world.commit_pending());
         } else {
             // no follower accepts it, and the proposer does not notice
             drop(state);
-            drop(tell.send(Err(NotProposed::Unknown)));
+            drop(sender.send(Err(NotProposed::Unknown)));
         }
-        told
+        receiver
     }
 
     /// Commits what a majority has written.
     fn commit_pending(self: &Arc<Self>) {
         loop {
             let (leader, term) = match self.log.leader() {
-                Some(leads) => leads,
+                Some(known_leader) => known_leader,
                 None => return,
             };
             if !self.confirms(leader, term) {
@@ -233,8 +233,8 @@ impl World {
                 node.catch_up(self.log.committed());
             }
             // the proposer may be gone
-            let _ = pending.tell.send(Ok(response));
-            self.hurry(leader);
+            let _ = pending.sender.send(Ok(response));
+            self.announce_commit(leader);
         }
     }
 
@@ -247,11 +247,11 @@ impl World {
         state.digests.push(digest);
         let index = state.truth.applied();
         drop(state);
-        self.trace.say(|| format!("log {} {} -> {}", index, brief(&entry), brief_answer(&response)));
+        self.trace.say(|| format!("log {} {} -> {}", index, summary(&entry), response_summary(&response)));
         if response.clone().into_result().is_ok()
             && let Some(moment) = moment(&entry.command)
         {
-            self.happened(moment, self.doer(&entry.command));
+            self.on_moment(moment, self.affected_machine(&entry.command));
         }
         if let Response::Ticked { now_ms } = response {
             time1::ticked(self, now_ms);
@@ -263,7 +263,7 @@ impl World {
     }
 
     /// The machine that a command is about.
-    fn doer(&self, command: &Command) -> Option<usize> {
+    fn affected_machine(&self, command: &Command) -> Option<usize> {
         let node = match command {
             Command::UploadTakeOver { node, .. } => *node,
             Command::OriginalStored { upload, .. } | Command::Commit { upload, .. } => {
@@ -275,9 +275,9 @@ impl World {
     }
 
     /// The leader tells the others about new commits at once.
-    fn hurry(self: &Arc<Self>, leader: NodeId) {
+    fn announce_commit(self: &Arc<Self>, leader: NodeId) {
         if let Some(node) = self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node()) {
-            node.beat_now();
+            node.heartbeat_now();
         }
     }
 
@@ -295,19 +295,19 @@ impl World {
         let now = self.kernel.now();
         let voters = self.log.voters();
         let leader = self.log.state().leader;
-        let leads = leader.filter(|leader| {
+        let known_leader = leader.filter(|leader| {
             voters.contains(&leader.0) && self.is_as_elected(*leader) && self.has_majority(leader.0, &voters)
         });
         let mut state = self.log.state();
         let is_forced = state.leaderless == Some((Duration::ZERO, Duration::ZERO));
-        if leads.is_some() && !is_forced {
+        if known_leader.is_some() && !is_forced {
             state.leaderless = None;
             return;
         }
-        let patience = state.dice.duration(PATIENCE_MIN, PATIENCE_MAX);
-        let (since, patience) = *state.leaderless.get_or_insert((now, patience));
+        let election_timeout = state.rng.duration(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX);
+        let (since, election_timeout) = *state.leaderless.get_or_insert((now, election_timeout));
         drop(state);
-        if now.saturating_sub(since) < patience {
+        if now.saturating_sub(since) < election_timeout {
             return;
         }
         let able: Vec<_> = voters.iter().copied().filter(|voter| self.has_majority(*voter, &voters)).collect();
@@ -315,7 +315,7 @@ impl World {
         let others: Vec<_> =
             able.iter().copied().filter(|voter| leader.is_none_or(|(leader, _)| leader != *voter)).collect();
         let candidates = if others.is_empty() { able } else { others };
-        let Some(elected) = state.dice.pick(&candidates).copied() else { return };
+        let Some(elected) = state.rng.pick(&candidates).copied() else { return };
         drop(state);
         let Some(process) = self.machine_of(elected).and_then(|at| self.process_of(at, elected)) else { return };
         let mut state = self.log.state();
@@ -324,14 +324,14 @@ impl World {
         state.leader = Some((elected, process));
         let term = state.term;
         let doubtful = std::mem::take(&mut state.pending);
-        let kept = if doubtful.is_empty() { 0 } else { state.dice.below(doubtful.len() + 1) };
+        let kept = if doubtful.is_empty() { 0 } else { state.rng.below(doubtful.len() + 1) };
         drop(state);
         self.trace.say(|| format!("log {elected} leads in term {term}"));
-        for (at, Pending { entry, tell, .. }) in doubtful.into_iter().enumerate() {
+        for (at, Pending { entry, sender, .. }) in doubtful.into_iter().enumerate() {
             if at < kept {
                 self.commit(entry);
             }
-            let _ = tell.send(Err(NotProposed::Unknown));
+            let _ = sender.send(Err(NotProposed::Unknown));
         }
         if let Some(node) = self.machine_of(elected).and_then(|at| self.machine(at)).and_then(|at| at.node()) {
             node.elected(LeaderTerm::new(term, elected));
@@ -353,11 +353,11 @@ fn moment(command: &Command) -> Option<Moment> {
 }
 
 /// A short description of a command.
-fn brief(entry: &CommandEntry) -> String {
+fn summary(entry: &CommandEntry) -> String {
     let text = format!("{:?}", entry.command);
     text.chars().take(160).collect::<String>().replace('\n', " ")
 }
 
-fn brief_answer(response: &Response) -> String {
+fn response_summary(response: &Response) -> String {
     format!("{response:?}").chars().take(120).collect()
 }

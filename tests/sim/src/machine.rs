@@ -44,7 +44,7 @@ pub struct Drive {
     /// Additional delay of each call.
     pub slow: Duration,
     /// The saved maintenance state, and the damaged chunks.
-    pub care: Option<(Vec<ChunkKey>, maintenance::MaintenanceCheckpoint)>,
+    pub saved_maintenance: Option<(Vec<ChunkKey>, maintenance::MaintenanceCheckpoint)>,
     /// How often it was opened. Each time has its own random seed.
     pub opened: u64,
 }
@@ -72,7 +72,7 @@ impl Drive {
             dropped: BTreeSet::new(),
             mended: false,
             slow: Duration::ZERO,
-            care: None,
+            saved_maintenance: None,
             opened: 0,
         }
     }

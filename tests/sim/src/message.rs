@@ -24,10 +24,10 @@ use crate::reader::Consistency;
 #[derive(Clone, Debug)]
 pub enum Request {
     /// The leader's heartbeat: the commit index and the state of the cluster.
-    Beat {
+    Heartbeat {
         term: LeaderTerm,
         commit: u64,
-        picture: Arc<ClusterView>,
+        cluster: Arc<ClusterView>,
     },
     Propose {
         client: Option<(ClientId, u64)>,
@@ -61,7 +61,7 @@ pub enum Request {
     Begin(Box<UploadBegin>),
     Append {
         upload: UploadId,
-        film: Bytes,
+        file: Bytes,
     },
     Finish {
         upload: UploadId,
@@ -73,7 +73,7 @@ pub enum Request {
         client: Option<(ClientId, u64)>,
         command: Command,
     },
-    Film {
+    VideoInfo {
         video: VideoId,
         consistency: Consistency,
     },
@@ -89,7 +89,7 @@ pub enum Request {
 #[derive(Clone, Debug)]
 pub enum Reply {
     /// The highest known term, and the node's state.
-    Beat {
+    Heartbeat {
         term: LeaderTerm,
         applied: u64,
         own: ClusterNode,
@@ -106,7 +106,7 @@ pub enum Reply {
     Ordered(Result<Response, Unavailable>),
     Appended(Result<(), Failure>),
     Upload(Result<Option<Box<UploadRecord>>, Unavailable>),
-    Film(Result<Option<Box<FilmInfo>>, Unavailable>),
+    VideoInfo(Result<Option<Box<VideoInfo>>, Unavailable>),
     Part(Option<Vec<u8>>),
 }
 
@@ -129,7 +129,7 @@ pub enum Refused {
 
 /// Metadata for reading a video.
 #[derive(Clone, Debug)]
-pub struct FilmInfo {
+pub struct VideoInfo {
     pub video: VideoId,
     pub head: ManifestHead,
     pub layouts: Vec<Layout>,

@@ -21,12 +21,12 @@ use crate::{
 
 /// One end of a link: a machine or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum End {
+pub enum Endpoint {
     Machine(usize),
     Client(usize),
 }
 
-impl fmt::Display for End {
+impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Machine(at) => write!(f, "m{at}"),
@@ -37,7 +37,7 @@ impl fmt::Display for End {
 
 /// The network without faults.
 #[derive(Clone, Copy, Debug)]
-pub struct Weather {
+pub struct NetConditions {
     pub delay_min: Duration,
     pub delay_max: Duration,
     pub lost_permille: u64,
@@ -47,7 +47,7 @@ pub struct Weather {
     pub late_max: Duration,
 }
 
-impl Weather {
+impl NetConditions {
     pub const CALM: Self = Self {
         delay_min: Duration::from_micros(200),
         delay_max: Duration::from_millis(2),
@@ -77,19 +77,19 @@ pub struct Net(Mutex<State>);
 pub(crate) const SIDES: usize = 64;
 
 /// The group of a machine or client.
-pub(crate) fn side(sides: u64, of: End) -> u64 {
+pub(crate) fn side(sides: u64, of: Endpoint) -> u64 {
     match of {
-        End::Machine(at) => sides >> (at % SIDES) & 1,
-        End::Client(at) => sides.swap_bytes() >> (at % SIDES) & 1,
+        Endpoint::Machine(at) => sides >> (at % SIDES) & 1,
+        Endpoint::Client(at) => sides.swap_bytes() >> (at % SIDES) & 1,
     }
 }
 
 #[derive(Debug)]
 struct State {
-    weather: Weather,
-    dice: Stream,
+    weather: NetConditions,
+    rng: Stream,
     /// Messages from the first to the second are lost.
-    cut: BTreeSet<(End, End)>,
+    cut: BTreeSet<(Endpoint, Endpoint)>,
     /// The current partitions.
     parted: Vec<u64>,
     /// Machines with additional latency, in milliseconds.
@@ -99,7 +99,7 @@ struct State {
 }
 
 impl State {
-    fn is_cut(&self, from: End, to: End) -> bool {
+    fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         self.cut.contains(&(from, to)) || self.parted.iter().any(|sides| side(*sides, from) != side(*sides, to))
     }
 
@@ -109,10 +109,10 @@ impl State {
 }
 
 impl Net {
-    pub(crate) fn new(weather: Weather, dice: Stream) -> Self {
+    pub(crate) fn new(weather: NetConditions, rng: Stream) -> Self {
         Self(Mutex::new(State {
             weather,
-            dice,
+            rng,
             cut: BTreeSet::new(),
             parted: Vec::new(),
             slow: Vec::new(),
@@ -120,18 +120,18 @@ impl Net {
         }))
     }
 
-    pub(crate) fn set_weather(&self, weather: Weather) {
+    pub(crate) fn set_conditions(&self, weather: NetConditions) {
         let mut state = lock(&self.0);
         if !state.is_calm {
             state.weather = weather;
         }
     }
 
-    pub(crate) fn cut(&self, from: End, to: End) {
+    pub(crate) fn cut(&self, from: Endpoint, to: Endpoint) {
         lock(&self.0).cut.insert((from, to));
     }
 
-    pub(crate) fn mend(&self, from: End, to: End) {
+    pub(crate) fn mend(&self, from: Endpoint, to: Endpoint) {
         lock(&self.0).cut.remove(&(from, to));
     }
 
@@ -162,10 +162,10 @@ impl Net {
         state.cut.clear();
         state.parted.clear();
         state.slow.clear();
-        (state.weather, state.is_calm) = (Weather::CALM, true);
+        (state.weather, state.is_calm) = (NetConditions::CALM, true);
     }
 
-    pub(crate) fn is_cut(&self, from: End, to: End) -> bool {
+    pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         lock(&self.0).is_cut(from, to)
     }
 
@@ -177,59 +177,59 @@ impl Net {
 
     /// Whether there are no faults but partitions for this machine and its group.
     pub(crate) fn is_parted_only(&self, machine: usize) -> bool {
-        let (state, machine) = (lock(&self.0), End::Machine(machine));
-        let is_slow = state.slow.iter().any(|(slow, _)| End::Machine(*slow) == machine);
+        let (state, machine) = (lock(&self.0), Endpoint::Machine(machine));
+        let is_slow = state.slow.iter().any(|(slow, _)| Endpoint::Machine(*slow) == machine);
         state.is_fair() && !is_slow && state.parted.len() == 1
     }
 
     /// The delay of each copy of a message that is sent now.
-    fn copies(&self, from: End, to: End) -> Vec<Duration> {
+    fn copies(&self, from: Endpoint, to: Endpoint) -> Vec<Duration> {
         let mut state = lock(&self.0);
         let is_cut = state.is_cut(from, to);
-        let State { weather, dice, slow, .. } = &mut *state;
-        if is_cut || dice.permille(weather.lost_permille) {
+        let State { weather, rng, slow, .. } = &mut *state;
+        if is_cut || rng.permille(weather.lost_permille) {
             return Vec::new();
         }
         let ends = [from, to];
         let more_ms: u64 =
-            slow.iter().filter(|(slow, _)| ends.contains(&End::Machine(*slow))).map(|(_, by_ms)| by_ms).sum();
-        let is_doubled = dice.permille(weather.doubled_permille);
-        let delay = |dice: &mut Stream| {
-            let late = dice.permille(weather.late_permille);
-            let late = if late { dice.duration(Duration::ZERO, weather.late_max) } else { Duration::ZERO };
-            let own = Duration::from_millis(if more_ms == 0 { 0 } else { dice.between(more_ms / 2, more_ms) });
-            dice.duration(weather.delay_min, weather.delay_max) + late + own
+            slow.iter().filter(|(slow, _)| ends.contains(&Endpoint::Machine(*slow))).map(|(_, by_ms)| by_ms).sum();
+        let is_doubled = rng.permille(weather.doubled_permille);
+        let delay = |rng: &mut Stream| {
+            let late = rng.permille(weather.late_permille);
+            let late = if late { rng.duration(Duration::ZERO, weather.late_max) } else { Duration::ZERO };
+            let own = Duration::from_millis(if more_ms == 0 { 0 } else { rng.between(more_ms / 2, more_ms) });
+            rng.duration(weather.delay_min, weather.delay_max) + late + own
         };
-        let first = delay(dice);
+        let first = delay(rng);
         match is_doubled {
             false => vec![first],
             // one right after the other, so the second arrives while the first is served
-            true if dice.permille(TOGETHER_PERMILLE) => vec![first, first],
-            true => vec![first, delay(dice)],
+            true if rng.permille(TOGETHER_PERMILLE) => vec![first, first],
+            true => vec![first, delay(rng)],
         }
     }
 }
 
-type Told = Arc<Mutex<Option<oneshot::Sender<Result<Reply, NoAnswer>>>>>;
+type ReplySender = Arc<Mutex<Option<oneshot::Sender<Result<Reply, NoAnswer>>>>>;
 
 impl World {
     /// Sends a request to the node on a machine, and waits for the response.
     pub async fn call(
         self: &Arc<Self>,
-        from: End,
+        from: Endpoint,
         to: usize,
         request: Request,
         within: Duration,
     ) -> Result<Reply, NoAnswer> {
-        let (tell, told) = oneshot::channel();
-        let tell = Arc::new(Mutex::new(Some(tell)));
-        for delay in self.net.copies(from, End::Machine(to)) {
-            let (world, request, tell) = (Arc::clone(self), request.clone(), Arc::clone(&tell));
-            self.kernel.after(delay, move || world.arrive(from, to, request, tell));
+        let (sender, receiver) = oneshot::channel();
+        let sender = Arc::new(Mutex::new(Some(sender)));
+        for delay in self.net.copies(from, Endpoint::Machine(to)) {
+            let (world, request, sender) = (Arc::clone(self), request.clone(), Arc::clone(&sender));
+            self.kernel.after(delay, move || world.arrive(from, to, request, sender));
         }
-        drop(tell);
+        drop(sender);
         let lost = async {
-            match told.await {
+            match receiver.await {
                 Ok(answer) => answer,
                 // lost on the way, which nobody notices
                 Err(oneshot::Canceled) => futures::future::pending().await,
@@ -238,41 +238,41 @@ impl World {
         self.kernel.timeout(within, lost).await.unwrap_or(Err(NoAnswer::Silence))
     }
 
-    fn arrive(self: &Arc<Self>, from: End, to: usize, request: Request, tell: Told) {
-        if self.net.is_cut(from, End::Machine(to)) {
+    fn arrive(self: &Arc<Self>, from: Endpoint, to: usize, request: Request, sender: ReplySender) {
+        if self.net.is_cut(from, Endpoint::Machine(to)) {
             return;
         }
         let Some(machine) = self.machine(to) else { return };
         let Some(node) = machine.node().filter(|node| node.listens()) else {
             if machine.is_powered() {
-                self.answer(to, from, Err(NoAnswer::Refused), tell);
+                self.answer(to, from, Err(NoAnswer::Refused), sender);
             }
             return;
         };
         let world = Arc::clone(self);
         self.kernel.spawn(node.process(), async move {
             let reply = node.serve(request).await;
-            world.answer(to, from, Ok(reply), tell);
+            world.answer(to, from, Ok(reply), sender);
         });
     }
 
-    fn answer(self: &Arc<Self>, machine: usize, to: End, answer: Result<Reply, NoAnswer>, tell: Told) {
-        let from = End::Machine(machine);
+    fn answer(self: &Arc<Self>, machine: usize, to: Endpoint, answer: Result<Reply, NoAnswer>, sender: ReplySender) {
+        let from = Endpoint::Machine(machine);
         let Some(delay) = self.net.copies(from, to).into_iter().min() else { return };
         let world = Arc::clone(self);
         self.kernel.after(delay, move || {
             if !world.net.is_cut(from, to)
-                && let Some(tell) = lock(&tell).take()
+                && let Some(sender) = lock(&sender).take()
             {
                 // the caller may have given up
-                let _ = tell.send(answer);
+                let _ = sender.send(answer);
             }
         });
     }
 
     /// Whether machines can exchange messages now.
-    pub(crate) fn hear_each_other(&self, a: usize, b: usize) -> bool {
-        let (a, b) = (End::Machine(a), End::Machine(b));
+    pub(crate) fn are_connected(&self, a: usize, b: usize) -> bool {
+        let (a, b) = (Endpoint::Machine(a), Endpoint::Machine(b));
         a == b || !(self.net.is_cut(a, b) || self.net.is_cut(b, a))
     }
 

@@ -11,10 +11,10 @@ use vsd_core::{
     },
 };
 
-use crate::{client::Client, kernel::WORLD, run::JUDGES, world::World};
+use crate::{client::Client, kernel::WORLD, run::CHECKERS, world::World};
 
 /// The client number of the operator at the end.
-const LAST: usize = JUDGES / 8;
+const LAST: usize = CHECKERS / 8;
 
 /// Settings that change during a case, with their range.
 const SETTINGS: &[(SettingName, u64, u64)] = &[

@@ -30,10 +30,10 @@ use vsplay_core::{
 
 use crate::{
     client::Client,
-    film::Film,
-    invariant::{avl2::Scene, play1},
+    invariant::{avl2::PlaybackStart, play1},
     kernel::{WORLD, lock},
-    message::{FilmInfo, Reply, Request},
+    media_file::MediaFile,
+    message::{Reply, Request, VideoInfo},
     random::Stream,
     reader::Consistency,
 };
@@ -49,35 +49,35 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
 const PLAY_MAX: Duration = Duration::from_secs(400);
 
 /// An event for the player, and the bytes that it needs.
-type Told = (Event, Option<Bytes>);
+type PlayerEvent = (Event, Option<Bytes>);
 
 /// Current metadata of the video. Only replaced by newer one.
-type Known = Arc<Mutex<Box<FilmInfo>>>;
+type Known = Arc<Mutex<Box<VideoInfo>>>;
 
 /// A playback besides the player's core.
 struct Playback {
     client: Client,
     player: Player,
-    film: Film,
+    file: MediaFile,
     video: VideoId,
     tracks: Vec<Track>,
     known: Known,
     machine: usize,
-    tell: mpsc::UnboundedSender<Told>,
+    events: mpsc::UnboundedSender<PlayerEvent>,
     /// Received chunks before the player knows of them.
-    brought: BTreeMap<FetchId, Bytes>,
+    received_chunks: BTreeMap<FetchId, Bytes>,
     held: BTreeMap<BufferKey, Bytes>,
     /// The output of each track.
-    given: Vec<Vec<u8>>,
-    scene: Scene,
+    outputs: Vec<Vec<u8>>,
+    start_state: PlaybackStart,
 }
 
 impl Client {
     /// Plays a video as far as possible. `must` is whether it has to reach the end.
     pub(crate) async fn play(&self, video: VideoId, machine: usize, must: bool) -> bool {
         let Some(promise) = self.world.oracle.promise(video) else { return false };
-        let scene = Scene::new(&self.world, video);
-        let Some(Some(info)) = self.film(video, machine, Consistency::Linearizable).await else { return false };
+        let start_state = PlaybackStart::new(&self.world, video);
+        let Some(Some(info)) = self.video_info(video, machine, Consistency::Linearizable).await else { return false };
         let tracks: Vec<_> = played(&info).cloned().collect();
         if tracks.is_empty() {
             return true;
@@ -86,31 +86,31 @@ impl Client {
         let placement = placement(&info);
         let playing =
             Playing { asset: info.head.asset, tracks: tracks.clone(), placement, connect: Duration::from_millis(5) };
-        let (tell, mut told) = mpsc::unbounded();
+        let (events, mut received) = mpsc::unbounded();
         let mut playback = Playback {
             client: self.clone(),
             player: Player::new(self.settings(), playing),
-            film: promise.film,
+            file: promise.file,
             video,
             tracks,
             known: Arc::new(Mutex::new(info)),
             machine,
-            tell,
-            brought: BTreeMap::new(),
+            events,
+            received_chunks: BTreeMap::new(),
             held: BTreeMap::new(),
-            given: Vec::new(),
-            scene,
+            outputs: Vec::new(),
+            start_state,
         };
         let began = self.world.kernel.now();
         let mut refreshed = began;
         let mut ending = playback.step(began, (Event::Tick, None));
         while ending.is_none() && self.world.kernel.now() < began + PLAY_MAX {
             let tick = self.world.kernel.sleep(TICK);
-            let heard = match select(pin!(told.next()), pin!(tick)).await {
-                Either::Left((Some(heard), _)) => heard,
+            let received_event = match select(pin!(received.next()), pin!(tick)).await {
+                Either::Left((Some(received_event), _)) => received_event,
                 _ => (Event::Tick, None),
             };
-            ending = playback.step(began, heard);
+            ending = playback.step(began, received_event);
             if self.world.kernel.now() >= refreshed + REFRESH_INTERVAL {
                 refreshed = self.world.kernel.now();
                 playback.refresh();
@@ -129,8 +129,8 @@ impl Client {
 
     /// Some clients buffer as they play, and others fetch everything at once.
     fn settings(&self) -> PlayerSettings {
-        let mut dice = Stream::of(self.world.seed(), &format!("player {} {:?}", self.number, self.world.kernel.now()));
-        let target_buffer = dice.duration(TARGET_BUFFER_MIN, PlayerSettings::default().target_buffer);
+        let mut rng = Stream::of(self.world.seed(), &format!("player {} {:?}", self.number, self.world.kernel.now()));
+        let target_buffer = rng.duration(TARGET_BUFFER_MIN, PlayerSettings::default().target_buffer);
         PlayerSettings { target_buffer, ..PlayerSettings::default() }
     }
 
@@ -142,7 +142,7 @@ impl Client {
         known: &Known,
         consistency: Consistency,
     ) -> Option<Placement> {
-        let Some(Some(loaded)) = self.film(video, machine, consistency).await else { return None };
+        let Some(Some(loaded)) = self.video_info(video, machine, consistency).await else { return None };
         let mut known = lock(known);
         let is_older = loaded.head.version < known.head.version || newest(&loaded) < newest(&known);
         if is_older || loaded.head.asset != known.head.asset {
@@ -173,15 +173,15 @@ impl Client {
     }
 }
 
-fn newest(info: &FilmInfo) -> Option<Epoch> {
+fn newest(info: &VideoInfo) -> Option<Epoch> {
     info.layouts.last().map(|layout| layout.epoch)
 }
 
-fn played(info: &FilmInfo) -> impl Iterator<Item = &Track> {
+fn played(info: &VideoInfo) -> impl Iterator<Item = &Track> {
     info.head.tracks.iter().filter(|track| matches!(track.kind, TrackKind::Video | TrackKind::Audio))
 }
 
-fn placement(info: &FilmInfo) -> Placement {
+fn placement(info: &VideoInfo) -> Placement {
     Placement {
         asset: info.head.asset,
         version: info.head.version,
@@ -193,12 +193,12 @@ fn placement(info: &FilmInfo) -> Placement {
 }
 
 impl Playback {
-    fn step(&mut self, began: Duration, (event, bytes): Told) -> Option<EndReason> {
+    fn step(&mut self, began: Duration, (event, bytes): PlayerEvent) -> Option<EndReason> {
         if let (Event::ChunkDone { fetch }, Some(bytes)) = (&event, bytes) {
-            self.brought.insert(*fetch, bytes);
+            self.received_chunks.insert(*fetch, bytes);
         }
         if let Event::ChunkDone { fetch } | Event::Rebuilt { fetch } = &event
-            && let (Some(piece), Some(bytes)) = (self.player.fetch_target(*fetch), self.brought.remove(fetch))
+            && let (Some(piece), Some(bytes)) = (self.player.fetch_target(*fetch), self.received_chunks.remove(fetch))
         {
             self.held.insert(piece, bytes);
         }
@@ -226,17 +226,17 @@ impl Playback {
                 }
                 match group.rebuild(&members, &[member]) {
                     Ok(mut rebuilt) => {
-                        self.brought.extend(rebuilt.pop().map(|bytes| (fetch, Bytes::from(bytes))));
-                        self.tell(Event::Rebuilt { fetch });
+                        self.received_chunks.extend(rebuilt.pop().map(|bytes| (fetch, Bytes::from(bytes))));
+                        self.events(Event::Rebuilt { fetch });
                     }
-                    Err(_) => self.tell(Event::RebuildFailed { fetch }),
+                    Err(_) => self.events(Event::RebuildFailed { fetch }),
                 }
             }
-            Effect::CancelFetch { fetch } => drop(self.brought.remove(&fetch)),
-            Effect::Restart { .. } => self.given = self.tracks.iter().map(|track| track.init.to_vec()).collect(),
+            Effect::CancelFetch { fetch } => drop(self.received_chunks.remove(&fetch)),
+            Effect::Restart { .. } => self.outputs = self.tracks.iter().map(|track| track.init.to_vec()).collect(),
             Effect::Feed { at, generation } => {
-                self.give(at);
-                self.tell(Event::Consumed { at, generation });
+                self.output(at);
+                self.events(Event::Consumed { at, generation });
             }
             Effect::Release { piece } => drop(self.held.remove(&piece)),
             Effect::Ping { node } => self.ping(node),
@@ -246,76 +246,76 @@ impl Playback {
         }
     }
 
-    fn tell(&self, event: Event) {
+    fn events(&self, event: Event) {
         // playback may have ended
-        let _ = self.tell.unbounded_send((event, None));
+        let _ = self.events.unbounded_send((event, None));
     }
 
     fn spawn(&self, job: impl Future<Output = Event> + Send + 'static) {
-        let tell = self.tell.clone();
-        self.client.world.kernel.spawn(WORLD, async move { drop(tell.unbounded_send((job.await, None))) });
+        let events = self.events.clone();
+        self.client.world.kernel.spawn(WORLD, async move { drop(events.unbounded_send((job.await, None))) });
     }
 
     /// Outputs the track's next bytes.
-    fn give(&mut self, at: ChunkIndex) {
-        match (self.held.get(&BufferKey::Media(at)), self.given.get_mut(at.track)) {
-            (Some(bytes), Some(given)) => given.extend_from_slice(bytes),
+    fn output(&mut self, at: ChunkIndex) {
+        match (self.held.get(&BufferKey::Media(at)), self.outputs.get_mut(at.track)) {
+            (Some(bytes), Some(outputs)) => outputs.extend_from_slice(bytes),
             _ => play1::feeds_nothing(&self.client.world, self.video, at),
         }
     }
 
     /// At the end, every byte of every track was output once and in order.
     fn check_whole(&self) {
-        for (track, given) in self.tracks.iter().zip(&self.given) {
-            play1::played(&self.client.world, self.video, self.film, &track.name, given);
+        for (track, outputs) in self.tracks.iter().zip(&self.outputs) {
+            play1::played(&self.client.world, self.video, self.file, &track.name, outputs);
         }
     }
 
     fn note(&self, note: &LogMessage) {
         self.client.say(|| format!("{}: {note}", self.video.short()));
         if matches!(note, LogMessage::Rebuffering { .. }) {
-            self.scene.stalls(&self.client.world);
+            self.start_state.stalls(&self.client.world);
         }
     }
 
     fn fetch_part(&self, track: usize, no: u32) {
         let Some(name) = self.tracks.get(track).map(|track| track.name.clone()) else { return };
         let (client, known, video, machine) = (self.client.clone(), self.known.clone(), self.video, self.machine);
-        let tell = self.tell.clone();
+        let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             let mut part = client.known_part(&known, &name, no, machine).await;
             if part.is_none()
                 && let Some(placement) = client.newer(video, machine, &known).await
             {
                 // later requests must use the version of the part
-                let _ = tell.unbounded_send((Event::Placement(placement), None));
+                let _ = events.unbounded_send((Event::Placement(placement), None));
                 part = client.known_part(&known, &name, no, machine).await;
             }
-            let told = match part {
+            let received = match part {
                 Some(part) => Event::PartLoaded { track, part: Box::new(part) },
                 None => Event::PartFailed { track, no, is_permanent: false },
             };
             // playback may have ended
-            let _ = tell.unbounded_send((told, None));
+            let _ = events.unbounded_send((received, None));
         });
     }
 
     /// Refreshes the metadata in the background.
     fn refresh(&self) {
         let (client, known, video, machine) = (self.client.clone(), self.known.clone(), self.video, self.machine);
-        let tell = self.tell.clone();
+        let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             if let Some(placement) = client.learn(video, machine, &known, Consistency::Stale).await {
                 // playback may have ended
-                let _ = tell.unbounded_send((Event::Placement(placement), None));
+                let _ = events.unbounded_send((Event::Placement(placement), None));
             }
         });
     }
 
     fn fetch_chunk(&self, fetch: FetchId, hash: ChunkHash, node: NodeId) {
-        let (client, asset, tell) = (self.client.clone(), self.player.asset(), self.tell.clone());
+        let (client, asset, events) = (self.client.clone(), self.player.asset(), self.events.clone());
         self.client.world.kernel.spawn(WORLD, async move {
-            let told = match client.get(node, asset, hash).await {
+            let received = match client.get(node, asset, hash).await {
                 Ok(bytes) => (Event::ChunkDone { fetch }, Some(bytes)),
                 Err(error) => {
                     let why = match error {
@@ -330,7 +330,7 @@ impl Playback {
                 }
             };
             // playback may have ended
-            let _ = tell.unbounded_send(told);
+            let _ = events.unbounded_send(received);
         });
     }
 

@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use vs_core::id::VideoId;
 
-use crate::film::Film;
+use crate::media_file::MediaFile;
 
 /// What was promised about a video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,7 +21,7 @@ pub enum Level {
 /// A video that a client was told about.
 #[derive(Clone, Copy, Debug)]
 pub struct Promise {
-    pub film: Film,
+    pub file: MediaFile,
     pub level: Level,
     pub keeps_original: bool,
     /// It may or may not be visible, because it was deleted or may have been.
@@ -61,8 +61,8 @@ impl Order {
 }
 
 #[derive(Clone, Debug)]
-struct Account {
-    film: Film,
+struct VideoHistory {
+    file: MediaFile,
     level: Level,
     keeps_original: bool,
     orders: Vec<Option<Order>>,
@@ -70,22 +70,22 @@ struct Account {
 
 #[derive(Clone, Debug, Default)]
 pub struct Promises {
-    videos: BTreeMap<VideoId, Account>,
+    videos: BTreeMap<VideoId, VideoHistory>,
     /// Uploading the same file again restores its videos from the trash.
-    uploads: BTreeMap<Film, Vec<Order>>,
+    uploads: BTreeMap<MediaFile, Vec<Order>>,
 }
 
 impl Promises {
     /// A client starts to upload a video.
-    pub fn upload(&mut self, film: Film, began: Duration) -> OrderId {
-        let uploads = self.uploads.entry(film).or_default();
+    pub fn upload(&mut self, file: MediaFile, began: Duration) -> OrderId {
+        let uploads = self.uploads.entry(file).or_default();
         uploads.push(Order { change: Change::Shows, began, ended: None });
         OrderId(uploads.len() - 1)
     }
 
     /// The upload has ended.
-    pub fn upload_ended(&mut self, film: Film, id: OrderId, at: Duration) {
-        if let Some(upload) = self.uploads.get_mut(&film).and_then(|uploads| uploads.get_mut(id.0)) {
+    pub fn upload_ended(&mut self, file: MediaFile, id: OrderId, at: Duration) {
+        if let Some(upload) = self.uploads.get_mut(&file).and_then(|uploads| uploads.get_mut(id.0)) {
             upload.ended = Some(at);
         }
     }
@@ -95,34 +95,35 @@ impl Promises {
     pub fn promise(
         &mut self,
         video: VideoId,
-        (film, id): (Film, OrderId),
+        (file, id): (MediaFile, OrderId),
         keeps_original: bool,
         level: Level,
         at: Duration,
     ) -> bool {
-        let Some(began) = self.uploads.get(&film).and_then(|uploads| uploads.get(id.0)).map(|upload| upload.began)
+        let Some(began) = self.uploads.get(&file).and_then(|uploads| uploads.get(id.0)).map(|upload| upload.began)
         else {
             return false;
         };
         let is_new = !self.videos.contains_key(&video);
-        let account = self.videos.entry(video).or_insert(Account { film, level, keeps_original, orders: Vec::new() });
-        account.level = level.max(account.level);
-        if !account.all().any(|order| order.change == Change::Shows && order.began == began) {
-            account.orders.push(Some(Order { change: Change::Shows, began, ended: Some(at) }));
+        let history =
+            self.videos.entry(video).or_insert(VideoHistory { file, level, keeps_original, orders: Vec::new() });
+        history.level = level.max(history.level);
+        if !history.all().any(|order| order.change == Change::Shows && order.began == began) {
+            history.orders.push(Some(Order { change: Change::Shows, began, ended: Some(at) }));
         }
         is_new
     }
 
     /// A client changes a video.
     pub fn order(&mut self, video: VideoId, change: Change, began: Duration) -> Option<OrderId> {
-        let account = self.videos.get_mut(&video)?;
-        account.orders.push(Some(Order { change, began, ended: None }));
-        Some(OrderId(account.orders.len() - 1))
+        let history = self.videos.get_mut(&video)?;
+        history.orders.push(Some(Order { change, began, ended: None }));
+        Some(OrderId(history.orders.len() - 1))
     }
 
     /// The change was answered: done, or rejected without any effect.
     pub fn answered(&mut self, video: VideoId, id: OrderId, is_done: bool, at: Duration) {
-        let order = self.videos.get_mut(&video).and_then(|account| account.orders.get_mut(id.0));
+        let order = self.videos.get_mut(&video).and_then(|history| history.orders.get_mut(id.0));
         if let Some(order) = order {
             *order = order.filter(|_| is_done).map(|order| Order { ended: Some(at), ..order });
         }
@@ -131,38 +132,38 @@ impl Promises {
     /// Whether a read that started at `began` has to show the video.
     #[must_use]
     pub fn is_shown(&self, video: VideoId, began: Duration) -> bool {
-        self.videos.get(&video).is_some_and(|account| account.is_shown(began))
+        self.videos.get(&video).is_some_and(|history| history.is_shown(began))
     }
 
     /// Whether a read that started at `began` must not show it.
     #[must_use]
     pub fn is_gone(&self, video: VideoId, began: Duration) -> bool {
-        let Some(account) = self.videos.get(&video) else { return false };
+        let Some(history) = self.videos.get(&video) else { return false };
         let hides = |hide: &Order| match hide.change {
             Change::Shows => false,
             Change::Purges => true,
             Change::Hides => {
-                let uploads = self.uploads.get(&account.film).into_iter().flatten();
-                let shows = account.all().filter(|order| order.change == Change::Shows).chain(uploads);
+                let uploads = self.uploads.get(&history.file).into_iter().flatten();
+                let shows = history.all().filter(|order| order.change == Change::Shows).chain(uploads);
                 !shows.into_iter().any(|show| show.may_follow(hide.began))
             }
         };
-        account.all().any(|order| order.is_over(began) && hides(order))
+        history.all().any(|order| order.is_over(began) && hides(order))
     }
 
     /// What a reader may expect of a video now.
     #[must_use]
     pub fn get(&self, video: VideoId, now: Duration) -> Option<Promise> {
-        self.videos.get(&video).map(|account| account.promise(now))
+        self.videos.get(&video).map(|history| history.promise(now))
     }
 
     #[must_use]
     pub fn all(&self, now: Duration) -> BTreeMap<VideoId, Promise> {
-        self.videos.iter().map(|(video, account)| (*video, account.promise(now))).collect()
+        self.videos.iter().map(|(video, history)| (*video, history.promise(now))).collect()
     }
 }
 
-impl Account {
+impl VideoHistory {
     fn all(&self) -> impl Iterator<Item = &Order> {
         self.orders.iter().flatten()
     }
@@ -176,8 +177,8 @@ impl Account {
     }
 
     fn promise(&self, now: Duration) -> Promise {
-        let Self { film, level, keeps_original, .. } = *self;
-        Promise { film, level, keeps_original, is_doubtful: !self.is_shown(now) }
+        let Self { file, level, keeps_original, .. } = *self;
+        Promise { file, level, keeps_original, is_doubtful: !self.is_shown(now) }
     }
 }
 
@@ -188,53 +189,53 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     /// A video that was promised after 2 s. Its upload started after 1 s.
-    fn promised() -> (Promises, VideoId, Film) {
-        let (mut promises, video, film) = (Promises::default(), VideoId::from_random([1; 16]), Film::new(1, 1));
-        let upload = promises.upload(film, SECOND);
-        assert!(promises.promise(video, (film, upload), true, Level::Ready, SECOND * 2));
-        promises.upload_ended(film, upload, SECOND * 2);
-        (promises, video, film)
+    fn promised() -> (Promises, VideoId, MediaFile) {
+        let (mut promises, video, file) = (Promises::default(), VideoId::from_random([1; 16]), MediaFile::new(1, 1));
+        let upload = promises.upload(file, SECOND);
+        assert!(promises.promise(video, (file, upload), true, Level::Ready, SECOND * 2));
+        promises.upload_ended(file, upload, SECOND * 2);
+        (promises, video, file)
     }
 
-    fn told(promises: &Promises, video: VideoId, at: u32) -> (bool, bool) {
+    fn visibility(promises: &Promises, video: VideoId, at: u32) -> (bool, bool) {
         (promises.is_shown(video, SECOND * at), promises.is_gone(video, SECOND * at))
     }
 
     #[test]
     fn an_order_is_in_doubt_until_it_is_answered() {
         let (mut promises, video, _) = promised();
-        assert_eq!(told(&promises, video, 3), (true, false));
+        assert_eq!(visibility(&promises, video, 3), (true, false));
         let order = promises.order(video, Change::Hides, SECOND * 3).expect("a known video");
-        assert_eq!(told(&promises, video, 4), (false, false));
+        assert_eq!(visibility(&promises, video, 4), (false, false));
         let mut refused = promises.clone();
         refused.answered(video, order, false, SECOND * 5);
-        assert_eq!(told(&refused, video, 6), (true, false), "as before");
+        assert_eq!(visibility(&refused, video, 6), (true, false), "as before");
         promises.answered(video, order, true, SECOND * 5);
-        assert_eq!(told(&promises, video, 6), (false, true));
-        assert_eq!(told(&promises, video, 4), (false, false), "a read that began while it was in doubt");
+        assert_eq!(visibility(&promises, video, 6), (false, true));
+        assert_eq!(visibility(&promises, video, 4), (false, false), "a read that began while it was in doubt");
     }
 
     #[test]
     fn what_is_hidden_is_promised_anew_by_whatever_began_afterwards() {
-        let (mut promises, video, film) = promised();
-        let early = promises.upload(film, SECOND * 3);
+        let (mut promises, video, file) = promised();
+        let early = promises.upload(file, SECOND * 3);
         let order = promises.order(video, Change::Hides, SECOND * 4).expect("a known video");
         promises.answered(video, order, true, SECOND * 5);
-        assert_eq!(told(&promises, video, 6), (false, false), "the upload may take it out of the trash");
-        promises.promise(video, (film, early), true, Level::Ready, SECOND * 6);
-        promises.upload_ended(film, early, SECOND * 6);
-        assert_eq!(told(&promises, video, 7), (false, false), "it may have been listed before it was hidden");
+        assert_eq!(visibility(&promises, video, 6), (false, false), "the upload may take it out of the trash");
+        promises.promise(video, (file, early), true, Level::Ready, SECOND * 6);
+        promises.upload_ended(file, early, SECOND * 6);
+        assert_eq!(visibility(&promises, video, 7), (false, false), "it may have been listed before it was hidden");
         let restore = promises.order(video, Change::Shows, SECOND * 8).expect("a known video");
         promises.answered(video, restore, true, SECOND * 9);
-        assert_eq!(told(&promises, video, 10), (true, false));
+        assert_eq!(visibility(&promises, video, 10), (true, false));
     }
 
     #[test]
     fn what_is_purged_never_comes_back() {
-        let (mut promises, video, film) = promised();
-        promises.upload(film, SECOND * 3);
+        let (mut promises, video, file) = promised();
+        promises.upload(file, SECOND * 3);
         let order = promises.order(video, Change::Purges, SECOND * 3).expect("a known video");
         promises.answered(video, order, true, SECOND * 4);
-        assert_eq!(told(&promises, video, 5), (false, true));
+        assert_eq!(visibility(&promises, video, 5), (false, true));
     }
 }

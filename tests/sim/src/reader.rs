@@ -14,8 +14,8 @@ use crate::{
     client::Client,
     invariant::{con1, int1},
     kernel::WORLD,
-    message::{FilmInfo, Reply, Request},
-    node::shell::got,
+    message::{Reply, Request, VideoInfo},
+    node::host::got,
     promise::Level,
 };
 
@@ -34,7 +34,7 @@ pub enum Consistency {
 impl Client {
     /// Sends a read-only request to the node on this machine, then to others until one answers.
     async fn ask_around<T>(&self, machine: usize, request: Request, answer: impl Fn(Reply) -> Option<T>) -> Option<T> {
-        let others = self.world.there().into_iter().map(|other| other.at).filter(|other| *other != machine);
+        let others = self.world.active_machines().into_iter().map(|other| other.at).filter(|other| *other != machine);
         for at in [machine].into_iter().chain(others) {
             let reply = self.world.call(self.end, at, request.clone(), SILENCE_MAX).await;
             if let Some(answer) = reply.ok().and_then(&answer) {
@@ -45,16 +45,16 @@ impl Client {
     }
 
     /// Metadata for reading a video; `None` without an answer.
-    pub(crate) async fn film(
+    pub(crate) async fn video_info(
         &self,
         video: VideoId,
         machine: usize,
         consistency: Consistency,
-    ) -> Option<Option<Box<FilmInfo>>> {
+    ) -> Option<Option<Box<VideoInfo>>> {
         let began = self.world.kernel.now();
-        let request = Request::Film { video, consistency };
-        let told = |reply| if let Reply::Film(Ok(info)) = reply { Some(info) } else { None };
-        let info = self.ask_around(machine, request, told).await?;
+        let request = Request::VideoInfo { video, consistency };
+        let info_of = |reply| if let Reply::VideoInfo(Ok(info)) = reply { Some(info) } else { None };
+        let info = self.ask_around(machine, request, info_of).await?;
         if consistency == Consistency::Linearizable {
             match info {
                 Some(_) => con1::shown(&self.world, video, began),
@@ -65,25 +65,25 @@ impl Client {
     }
 
     /// A manifest part, from any node that has the listed one.
-    pub(crate) async fn part(&self, info: &FilmInfo, track: &Track, no: u32, machine: usize) -> Option<Part> {
+    pub(crate) async fn part(&self, info: &VideoInfo, track: &Track, no: u32, machine: usize) -> Option<Part> {
         let named = track.parts.get(usize::try_from(no).ok()?)?.hash;
         let (asset, version) = (info.head.asset, info.head.version);
         let request = Request::Part { asset, version, ballot: track.ballot, track: track.name.clone(), no };
-        let told = |reply| match reply {
+        let info_of = |reply| match reply {
             Reply::Part(Some(bytes)) if Hash::of(&bytes) == named => Part::decode(&bytes).ok(),
             _ => None,
         };
-        self.ask_around(machine, request, told).await
+        self.ask_around(machine, request, info_of).await
     }
 
     /// Reads every track of a video. Returns whether everything was readable.
     pub(crate) async fn read(&self, video: VideoId, machine: usize) -> bool {
         self.world.oracle.count(|counts| counts.reads += 1);
         let Some(promise) = self.world.oracle.promise(video) else { return false };
-        let Some(told) = self.film(video, machine, Consistency::Linearizable).await else {
+        let Some(info_of) = self.video_info(video, machine, Consistency::Linearizable).await else {
             return self.failed(video, "nobody answers");
         };
-        let Some(info) = told else { return self.failed(video, "it is not there") };
+        let Some(info) = info_of else { return self.failed(video, "it is not there") };
         if promise.level == Level::Ready {
             int1::tracks(&self.world, video, &promise, &info.head.tracks);
         }
@@ -108,7 +108,7 @@ impl Client {
                     }
                 }
             }
-            int1::read(&self.world, video, promise.film, &track.name, &bytes);
+            int1::read(&self.world, video, promise.file, &track.name, &bytes);
         }
         true
     }

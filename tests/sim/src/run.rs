@@ -30,9 +30,9 @@ use vsd_core::{
 use crate::{
     case::Case,
     client::Client,
-    film::Film,
     invariant::{self, Violation, end, read1},
     kernel::{WORLD, lock},
+    media_file::MediaFile,
     operator,
     oracle::Counts,
     promise::Level,
@@ -48,9 +48,9 @@ const LOOK: Duration = Duration::from_secs(5);
 /// After this many checks the operator checks again whether there are enough nodes.
 const MAKE_ROOM_EVERY: usize = 12;
 /// Clients after the recovery are numbered from here.
-pub(crate) const JUDGES: usize = 1_000_000;
+pub(crate) const CHECKERS: usize = 1_000_000;
 /// Time limit for reading and playing everything.
-const JUDGING_MAX: Duration = Duration::from_secs(3_600);
+const CHECK_MAX: Duration = Duration::from_secs(3_600);
 
 /// The result of a case.
 #[derive(Clone, Debug)]
@@ -72,8 +72,8 @@ pub fn run(case: Case, tracing: Tracing) -> Outcome {
     let _watch = Watch::begin(&case);
     let world = World::new(case, tracing);
     // a panic is reported with its seed
-    if let Err(panic) = catch_unwind(AssertUnwindSafe(|| play_out(&world, length))) {
-        world.violated("PANIC", said(&*panic).unwrap_or("something broke down").to_owned());
+    if let Err(panic) = catch_unwind(AssertUnwindSafe(|| run_phases(&world, length))) {
+        world.violated("PANIC", panic_message(&*panic).unwrap_or("something broke down").to_owned());
     }
     let outcome = Outcome {
         seed,
@@ -89,31 +89,31 @@ pub fn run(case: Case, tracing: Tracing) -> Outcome {
 }
 
 /// The message of a panic.
-fn said(panic: &(dyn Any + Send)) -> Option<&str> {
+fn panic_message(panic: &(dyn Any + Send)) -> Option<&str> {
     panic.downcast_ref::<String>().map(String::as_str).or_else(|| panic.downcast_ref::<&str>().copied())
 }
 
 /// The faults, their end, and the recovery.
-fn play_out(world: &Arc<World>, length: Duration) {
-    world.log.set_patience_over();
+fn run_phases(world: &Arc<World>, length: Duration) {
+    world.log.expire_election_timeout();
     world.keep_electing();
     for machine in world.machines() {
         world.start_node(machine.at);
     }
     invariant::keep_checking(world);
-    world.unleash();
-    world.populate();
+    world.start_faults();
+    world.start_clients();
     run_until(world, length);
     if world.violations().is_empty() {
         world.heal();
         recover(world);
     }
     if world.violations().is_empty() {
-        world.lights_out();
+        world.power_cycle_all();
         recover(world);
     }
     if world.violations().is_empty() {
-        judge(world);
+        check_promises(world);
     }
 }
 
@@ -174,7 +174,7 @@ fn recover(world: &Arc<World>) {
         }
         read1::look(world, look);
         // hardware damaged it before the end of the faults, and it is found only now
-        world.heal_late();
+        world.repair_late();
         let left = end::unfinished(world, &world.log.truth());
         if left.is_empty() {
             return world.trace.say(|| "all is well again".to_owned());
@@ -197,7 +197,7 @@ fn abandon(world: &Arc<World>) {
         drop(state);
         let open = uploads.into_iter().filter(|upload| upload.phase == UploadPhase::Receiving);
         for (at, upload) in open.enumerate() {
-            let client = Client::new(&world, JUDGES / 2 + at);
+            let client = Client::new(&world, CHECKERS / 2 + at);
             client.order(Command::UploadAbort { upload: upload.id }).await;
         }
     });
@@ -209,22 +209,22 @@ fn make_room(world: &Arc<World>) {
     let world = Arc::clone(world);
     let kernel = world.kernel.clone();
     kernel.spawn(WORLD, async move {
-        let client = Client::new(&world, JUDGES / 4);
+        let client = Client::new(&world, CHECKERS / 4);
         let leaving: Vec<NodeId> = {
             let state = world.log.truth().snapshot();
             let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).unwrap_or_default();
             let leaving = nodes.iter().filter(|node| !node.removed && node.desired_state != DesiredState::In);
             leaving.map(|node| node.id).filter(|node| world.machine_of(*node).is_some()).collect()
         };
-        let mut there = world.there().len();
+        let mut active_machines = world.active_machines().len();
         if world.seed().is_multiple_of(2) {
             for node in leaving {
                 client.order(Command::NodeSetDesiredState { node, desired_state: DesiredState::In }).await;
             }
         } else {
-            there = there.saturating_sub(leaving.len());
+            active_machines = active_machines.saturating_sub(leaving.len());
         }
-        for zone in there..SLOT_NODES_MAX {
+        for zone in active_machines..SLOT_NODES_MAX {
             let machine = world.add_machine(zone as u64);
             world.start_node(machine.at);
         }
@@ -232,7 +232,7 @@ fn make_room(world: &Arc<World>) {
 }
 
 /// Reads and plays everything that was promised, with one client for each video.
-fn judge(world: &Arc<World>) {
+fn check_promises(world: &Arc<World>) {
     let promises = world.oracle.promises().into_iter().filter(|(_, promise)| !promise.is_doubtful);
     let promises: Vec<_> = promises.collect();
     let left = Arc::new(AtomicUsize::new(promises.len()));
@@ -243,15 +243,15 @@ fn judge(world: &Arc<World>) {
                 of.violated("DUR-1", format!("video {} cannot be read when all is well", video.short()));
             }
             if promise.level == Level::Ready {
-                has_all(&of, video, promise.film);
+                has_all(&of, video, promise.file);
             }
-            let judge = Client::new(&of, JUDGES + at);
-            let machine = judge.choose(at as u64);
-            judge.play(video, machine, true).await;
+            let check_promises = Client::new(&of, CHECKERS + at);
+            let machine = check_promises.choose(at as u64);
+            check_promises.play(video, machine, true).await;
             left.fetch_sub(1, Relaxed);
         });
     }
-    let until = world.kernel.now() + JUDGING_MAX;
+    let until = world.kernel.now() + CHECK_MAX;
     let of = Arc::clone(world);
     let is_over = || left.load(Relaxed) == 0;
     world.kernel.run(|| is_over() || of.kernel.now() >= until);
@@ -262,16 +262,16 @@ fn judge(world: &Arc<World>) {
 }
 
 /// A video that was ready still has every track.
-fn has_all(world: &Arc<World>, video: VideoId, film: Film) {
+fn has_all(world: &Arc<World>, video: VideoId, file: MediaFile) {
     let state = world.log.truth().snapshot();
     let shown = state.view().video(video).ok().flatten();
     let asset = shown.and_then(|video| state.view().asset(video.asset).ok().flatten());
     let status = asset.as_ref().map(|asset| asset.status.clone());
     let tracks = asset.iter().flat_map(|asset| &asset.tracks).filter(|track| track.kind != TrackKind::Original);
     let has: Vec<_> = tracks.map(|track| track.name.clone()).collect();
-    let wanted = film.tracks();
-    if status != Some(IngestStatus::Ready) || has != wanted {
-        let what = format!("video {} was ready and is {status:?} with {has:?} of {wanted:?}", video.short());
+    let expected = file.tracks();
+    if status != Some(IngestStatus::Ready) || has != expected {
+        let what = format!("video {} was ready and is {status:?} with {has:?} of {expected:?}", video.short());
         world.violated("DUR-1", what);
     }
 }

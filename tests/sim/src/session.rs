@@ -38,7 +38,7 @@ pub(crate) struct Session<'a> {
     id: ClientId,
     seq: u64,
     last: Option<Command>,
-    dice: Stream,
+    rng: Stream,
 }
 
 impl Client {
@@ -47,8 +47,8 @@ impl Client {
         let number = self.world.oracle.next_session();
         let id = ClientId(Uuid::from_u128(number.into()));
         self.until_answered(None, &Command::ClientOpen { client: id }).await?;
-        let dice = Stream::of(self.world.seed(), &format!("session {number}"));
-        Some(Session { of: self, id, seq: 0, last: None, dice })
+        let rng = Stream::of(self.world.seed(), &format!("session {number}"));
+        Some(Session { of: self, id, seq: 0, last: None, rng })
     }
 
     /// Runs a command in its own session.
@@ -80,7 +80,7 @@ impl Session<'_> {
         let answer = self.of.until_answered(Some((self.id, self.seq)), &command).await;
         if let Some(response) = &answer
             && *response != Response::SessionExpired
-            && self.dice.permille(AGAIN_PERMILLE)
+            && self.rng.permille(AGAIN_PERMILLE)
             && let Some(again) = self.of.until_answered(Some((self.id, self.seq)), &command).await
         {
             con3::answered_again(&self.of.world, response, &again);
@@ -96,7 +96,7 @@ impl Session<'_> {
     pub(crate) async fn close(mut self) {
         let closed = self.of.until_answered(None, &Command::ClientClose { client: self.id }).await;
         if closed.is_some()
-            && let Some(last) = self.last.take().filter(|_| self.dice.permille(AGAIN_PERMILLE))
+            && let Some(last) = self.last.take().filter(|_| self.rng.permille(AGAIN_PERMILLE))
             && let Some(again) = self.of.until_answered(Some((self.id, self.seq)), &last).await
         {
             con3::answered_when_closed(&self.of.world, &again);

@@ -24,16 +24,16 @@ impl Keep {
     /// The case with only these. Everything else in it stays the same.
     #[must_use]
     pub fn of(&self, case: &Case) -> Case {
-        let far = Duration::from_secs(1_000_000);
+        let never = Duration::from_secs(1_000_000);
         let mut kept = case.clone();
-        for (at, strike) in kept.faults.iter_mut().enumerate() {
+        for (at, inject_fault) in kept.faults.iter_mut().enumerate() {
             if !self.faults.contains(&at) {
-                strike.at = far;
+                inject_fault.at = never;
             }
         }
         for (at, (when, _)) in kept.acts.iter_mut().enumerate() {
             if !self.acts.contains(&at) {
-                *when = far;
+                *when = never;
             }
         }
         kept

@@ -62,7 +62,7 @@ impl std::fmt::Debug for World {
 /// Wall clocks, and delays before machines apply entries.
 #[derive(Debug)]
 struct Hardware {
-    dice: Stream,
+    rng: Stream,
     clocks_ms: Vec<(usize, i64)>,
     apply_stalls: Vec<(usize, Duration)>,
 }
@@ -72,10 +72,10 @@ impl World {
     pub(crate) fn new(case: Case, tracing: Tracing) -> Arc<Self> {
         let kernel = Kernel::default();
         let seed = case.seed;
-        let mut dice = Stream::of(seed, "machines");
+        let mut rng = Stream::of(seed, "machines");
         let machines: Vec<_> =
-            (0..case.shape.machines).map(|at| new_machine(&case.shape, &mut dice, at, at % case.shape.zones)).collect();
-        let base = bootstrapped(&machines[0], &mut dice);
+            (0..case.shape.machines).map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones)).collect();
+        let base = bootstrapped(&machines[0], &mut rng);
         let mut truth = Replica::new(base);
         let (mut entries, mut digests) = (Vec::new(), Vec::new());
         for command in founding(&case.shape, &machines) {
@@ -104,7 +104,7 @@ impl World {
                 oracle.named(id, kept.key);
             });
         }
-        let hardware = Hardware { dice, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
+        let hardware = Hardware { rng, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
         Arc::new(Self {
             trace: Trace::new(kernel.clone(), tracing),
             net: Net::new(case.shape.weather, Stream::of(seed, "net")),
@@ -141,7 +141,7 @@ impl World {
 
     /// The machines that are not retired, by number.
     #[must_use]
-    pub fn there(&self) -> Vec<Arc<Machine>> {
+    pub fn active_machines(&self) -> Vec<Arc<Machine>> {
         self.machines().into_iter().filter(|machine| !machine.is_retired()).collect()
     }
 
@@ -162,7 +162,7 @@ impl World {
         let mut hardware = lock(&self.hardware);
         let at = machines.len();
         let zone = usize::try_from(zone % self.case.shape.zones as u64).unwrap_or(0);
-        let machine = new_machine(&self.case.shape, &mut hardware.dice, at, zone);
+        let machine = new_machine(&self.case.shape, &mut hardware.rng, at, zone);
         machines.push(Arc::clone(&machine));
         machine
     }
@@ -170,11 +170,11 @@ impl World {
     /// An empty disk.
     pub(crate) fn new_drive(&self) -> Drive {
         let mut hardware = lock(&self.hardware);
-        Drive::new(Uuid::from_bytes(hardware.dice.bytes()), self.case.shape.disk_bytes)
+        Drive::new(Uuid::from_bytes(hardware.rng.bytes()), self.case.shape.disk_bytes)
     }
 
     pub(crate) fn new_key(&self) -> Uuid {
-        Uuid::from_bytes(lock(&self.hardware).dice.bytes())
+        Uuid::from_bytes(lock(&self.hardware).rng.bytes())
     }
 
     /// A machine's wall-clock time. Only used for display.
@@ -241,15 +241,15 @@ fn zone_name(zone: usize) -> String {
     format!("z{zone}")
 }
 
-fn new_machine(shape: &Shape, dice: &mut Stream, at: usize, zone: usize) -> Arc<Machine> {
-    let key = Uuid::from_bytes(dice.bytes());
-    let drives = (0..shape.drives).map(|_| Drive::new(Uuid::from_bytes(dice.bytes()), shape.disk_bytes)).collect();
+fn new_machine(shape: &Shape, rng: &mut Stream, at: usize, zone: usize) -> Arc<Machine> {
+    let key = Uuid::from_bytes(rng.bytes());
+    let drives = (0..shape.drives).map(|_| Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes)).collect();
     Arc::new(Machine::new(at, zone_name(zone), key, drives, Replica::default()))
 }
 
 /// The tables of a new cluster with one node and few slots.
-fn bootstrapped(first: &Machine, dice: &mut Stream) -> MemKvStore {
-    let cluster = ClusterId::from_random(dice.bytes());
+fn bootstrapped(first: &Machine, rng: &mut Stream) -> MemKvStore {
+    let cluster = ClusterId::from_random(rng.bytes());
     let command = Command::Bootstrap { cluster, node: spec(first), dirs: dir_specs(first) };
     let mut tables = MemKvStore::default();
     let mut txn = Txn::new(&tables);

@@ -4,7 +4,7 @@ use std::{sync::Mutex, time::Duration};
 
 use vs_sim::{
     case::{Act, Case, Shape},
-    film::Film,
+    media_file::MediaFile,
     run::{each, run},
     trace::Tracing,
 };
@@ -36,9 +36,9 @@ fn the_same_seed_gives_the_same_trace() {
 #[test]
 fn a_film_that_cannot_be_copied_to_its_end_is_made_in_another_way() {
     let seed = 3;
-    let film = (1..).find(|film| Film::new(seed, *film).ends_inside()).expect("there are such films");
+    let file = (1..).find(|file| MediaFile::new(seed, *file).ends_inside()).expect("there are such films");
     let shape = Shape { machines: 3, ..Case::new(seed).shape };
-    let acts = vec![(Duration::from_secs(1), Act::Upload { film, node: 0, redundancy: 3 })];
+    let acts = vec![(Duration::from_secs(1), Act::Upload { file, node: 0, redundancy: 3 })];
     let outcome = run(Case { seed, shape, faults: Vec::new(), acts, mutant: None }, Tracing::Kept);
     assert_eq!((outcome.violations, outcome.counts.uploads_promised), (Vec::new(), 1));
     assert!(outcome.trace.iter().any(|line| line.contains("Fallback")), "it was copied");

@@ -14,15 +14,15 @@ use vsd_core::{
     storage::ChunkKey,
 };
 
-use super::copies::Copies;
+use super::replicas::Replicas;
 use crate::{
     client::Client,
     kernel::{ProcessId, WORLD},
     machine::{Drive, Machine},
     message::{Reply, Request},
-    net::{End, SIDES},
+    net::{Endpoint, SIDES},
     reader::Consistency,
-    run::JUDGES,
+    run::CHECKERS,
     world::World,
 };
 
@@ -31,7 +31,7 @@ const NOTICED: Duration = Duration::from_secs(6);
 /// The time limit for an answer, longer than any proposal.
 const ANSWER_MAX: Duration = Duration::from_secs(12);
 /// The clients of this check are numbered from here.
-const PROBES: usize = JUDGES * 2;
+const PROBES: usize = CHECKERS * 2;
 
 /// A node without a majority at the start of the partition.
 struct Minority {
@@ -48,9 +48,10 @@ pub(crate) fn watch(world: &Arc<World>, sides: u64, lasts: Duration) {
     }
     for side in 0..2 {
         let machines = world.machines();
-        let mut there = machines.iter().filter(|machine| crate::net::side(sides, End::Machine(machine.at)) == side);
-        let Some(minority) = there.find_map(|machine| Minority::of(world, machine)) else { continue };
-        let probe = (PROBES..PROBES + SIDES).find(|probe| crate::net::side(sides, End::Client(*probe)) == side);
+        let mut active_machines =
+            machines.iter().filter(|machine| crate::net::side(sides, Endpoint::Machine(machine.at)) == side);
+        let Some(minority) = active_machines.find_map(|machine| Minority::of(world, machine)) else { continue };
+        let probe = (PROBES..PROBES + SIDES).find(|probe| crate::net::side(sides, Endpoint::Client(*probe)) == side);
         let Some(probe) = probe else { continue };
         let of = Arc::clone(world);
         world.kernel.after(NOTICED, move || {
@@ -84,7 +85,7 @@ impl Minority {
         let ask = |request| world.call(client.end, self.machine.at, request, ANSWER_MAX);
         let unused = ClientId(Uuid::from_u128(world.oracle.next_session().into()));
         let write = Request::Order { client: None, command: Command::ClientOpen { client: unused } };
-        let read = |consistency| Request::Film { video, consistency };
+        let read = |consistency| Request::VideoInfo { video, consistency };
         let chunk = self.some_chunk(world);
         let chunk_read = chunk.map(|key| Request::Get { to: self.node, asset: key.asset, chunk: key.hash });
         for (what, request) in [
@@ -97,13 +98,15 @@ impl Minority {
             if !self.holds(world) {
                 return;
             }
-            let wanted = !matches!(request, Request::Order { .. })
-                && !matches!(request, Request::Film { consistency: Consistency::Linearizable, .. });
+            let is_allowed = !matches!(request, Request::Order { .. })
+                && !matches!(request, Request::VideoInfo { consistency: Consistency::Linearizable, .. });
             let answer = ask(request).await;
             world.trace.say(|| format!("{} asks {} without a majority for {what}", client.end, self.node));
             let is_as_promised = match &answer {
-                Ok(Reply::Ordered(Err(refused)) | Reply::Film(Err(refused))) => !wanted && is_no_quorum(refused),
-                Ok(Reply::Film(Ok(_)) | Reply::Got(Ok(_))) => wanted,
+                Ok(Reply::Ordered(Err(refused)) | Reply::VideoInfo(Err(refused))) => {
+                    !is_allowed && is_no_quorum(refused)
+                }
+                Ok(Reply::VideoInfo(Ok(_)) | Reply::Got(Ok(_))) => is_allowed,
                 _ => false,
             };
             let is_gone = what == "a chunk" && chunk != self.some_chunk(world);
@@ -119,7 +122,7 @@ impl Minority {
         let list = |drive: &Drive| drive.reader.as_ref().map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
         let keys: Vec<_> = drives.iter().filter(|drive| drive.is_sound()).filter_map(list).flatten().collect();
         drop(drives);
-        let copies = Copies::of(world);
+        let copies = Replicas::of(world);
         keys.into_iter().find(|key| copies.is_sure(self.node, key.asset, key.hash))
     }
 }

@@ -5,19 +5,19 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use vs_core::id::{Epoch, NodeId, Version, VideoId};
 use vsd_core::meta::{View, table::AssetRecord};
 
-use super::copies::{Copies, groups, with_view};
+use super::replicas::{Replicas, groups, with_view};
 use crate::{case::Fault, machine::Machine, world::World};
 
 /// The state of the cluster when playback started.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Scene {
+pub(crate) struct PlaybackStart {
     began: Duration,
     video: VideoId,
     /// The video's placement, and how many nodes were down; `None` if anything else was wrong.
     well: Option<((Epoch, Version), usize)>,
 }
 
-impl Scene {
+impl PlaybackStart {
     pub(crate) fn new(world: &Arc<World>, video: VideoId) -> Self {
         Self { began: world.kernel.now(), video, well: well(world, video) }
     }
@@ -51,11 +51,11 @@ fn well(world: &Arc<World>, video: VideoId) -> Option<((Epoch, Version), usize)>
         let node = machine.node().filter(|node| node.store().is_some());
         node.is_some_and(|node| !world.kernel.is_frozen(node.process()))
     };
-    let away = world.there().iter().filter(|machine| !serves(machine)).count();
+    let away = world.active_machines().iter().filter(|machine| !serves(machine)).count();
     if away > 1 || !world.net.is_calm() {
         return None;
     }
-    let (truth, copies) = (world.log.truth(), Copies::of(world));
+    let (truth, copies) = (world.log.truth(), Replicas::of(world));
     with_view(&truth, |view| {
         let epoch = view.current_epoch().ok()??;
         let asset = view.asset(view.video(video).ok()??.asset).ok()??;
@@ -67,7 +67,7 @@ fn well(world: &Arc<World>, video: VideoId) -> Option<((Epoch, Version), usize)>
     })
 }
 
-fn outlives_one(view: &View<'_>, asset: &AssetRecord, copies: &Copies<'_>) -> bool {
+fn outlives_one(view: &View<'_>, asset: &AssetRecord, copies: &Replicas<'_>) -> bool {
     let Ok(Some(layout)) = view.layout(asset.placement_epoch) else { return false };
     groups(view, asset).iter().all(|group| {
         let placed: Vec<_> = group.replica_locations(&layout).collect();

@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use vs_core::id::VideoId;
 
-use super::copies::with_view;
+use super::replicas::with_view;
 use crate::{replica::Replica, world::World};
 
 /// A linearizable read that started at `began` did not show the video.

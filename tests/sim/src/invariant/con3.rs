@@ -6,7 +6,7 @@ use std::sync::Arc;
 use vs_core::id::VideoId;
 use vsd_core::meta::table::Response;
 
-use super::copies::with_view;
+use super::replicas::with_view;
 use crate::{replica::Replica, world::World};
 
 /// An answered command was sent again, and answered again.
@@ -25,7 +25,7 @@ pub(crate) fn answered_when_closed(world: &World, again: &Response) {
 
 /// Views of a video that clients counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counted {
+pub struct ViewCounts {
     pub answered: u64,
     /// Sent without an answer so far.
     pub unknown: u64,
@@ -34,7 +34,7 @@ pub struct Counted {
 /// Every video has all confirmed views, and no more than the possible ones.
 pub(crate) fn check(world: &Arc<World>, truth: &Replica) {
     with_view(truth, |view| {
-        for (id, Counted { answered, unknown }) in world.oracle.views() {
+        for (id, ViewCounts { answered, unknown }) in world.oracle.views() {
             let Ok(Some(video)) = view.video(id) else { continue };
             if !(answered..=answered + unknown).contains(&video.views) {
                 let what = format!("{} views of {}: {answered} counted, {unknown} unknown", video.views, id.short());

@@ -35,8 +35,8 @@ pub(crate) fn opened(
     let hidden: BTreeSet<ChunkKey> = drive.hidden.keys().copied().collect();
     let gone: BTreeSet<ChunkKey> = before.union(&hidden).filter(is_gone).copied().collect();
     // a failed delete may take effect, even as late as the repair of the disk
-    let doubted = before.union(&hidden).filter(|key| former.is_some_and(|former| former.is_suspect(key)));
-    drive.dropping.extend(doubted.copied());
+    let in_doubt = before.union(&hidden).filter(|key| former.is_some_and(|former| former.is_suspect(key)));
+    drive.dropping.extend(in_doubt.copied());
     if is_blind {
         let now = world.kernel.now();
         // if it was written again meanwhile, it is hidden from now

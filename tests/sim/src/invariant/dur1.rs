@@ -11,12 +11,12 @@ use vs_core::{
     manifest::Part,
 };
 
-use super::copies::{Copies, groups, live, with_view};
+use super::replicas::{Replicas, groups, live, with_view};
 use crate::{replica::Replica, world::World};
 
 /// A part is committed, so its groups are on a quorum, apart from hardware faults.
 pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, version: Version, part: &[u8]) {
-    let copies = Copies::of(world);
+    let copies = Replicas::of(world);
     with_view(after, |view| {
         let (Ok(Some(record)), Ok(part)) = (view.asset(asset), Part::decode(part)) else { return };
         // a pending version is written completely before it is committed
@@ -26,10 +26,10 @@ pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, ve
         let Ok(Some(layout)) = view.layout(record.placement_epoch) else { return };
         for group in part.groups(asset, record.scheme) {
             let mut nodes: Vec<NodeId> = Vec::new();
-            let stand_ins = part.misplaced.iter().filter_map(|row| Some((row.handoff?, row.chunk)));
+            let handoffs = part.misplaced.iter().filter_map(|row| Some((row.handoff?, row.chunk)));
             let placed = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash));
             let of_group = |chunk| group.members.iter().any(|member| member.hash == chunk);
-            for (node, chunk) in placed.chain(stand_ins.filter(|(_, chunk)| of_group(*chunk))) {
+            for (node, chunk) in placed.chain(handoffs.filter(|(_, chunk)| of_group(*chunk))) {
                 let counts = copies.has(node, asset, chunk) || copies.is_excused(&view, node, asset, chunk);
                 if counts && !nodes.contains(&node) {
                     nodes.push(node);
@@ -45,7 +45,7 @@ pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, ve
     });
 }
 
-pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Copies<'_>) {
+pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) {
     with_view(truth, |view| {
         for asset in live(&view) {
             for group in groups(&view, &asset) {

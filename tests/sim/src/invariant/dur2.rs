@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use vs_core::id::AssetId;
 
-use super::{copies::Copies, place1::misplaced};
+use super::{place1::misplaced, replicas::Replicas};
 use crate::{replica::Replica, world::World};
 
 pub(crate) fn placed(world: &Arc<World>, after: &Replica, asset: AssetId) {
-    let copies = Copies::of(world);
+    let copies = Replicas::of(world);
     for what in misplaced(after, &copies, Some(asset)) {
         world.violated("DUR-2", format!("said to be placed: {what}"));
     }

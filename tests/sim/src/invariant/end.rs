@@ -13,20 +13,20 @@ use vsd_core::{
 };
 
 use super::{
-    copies::{Copies, groups, live, with_view},
+    replicas::{Replicas, groups, live, with_view},
     sweep1,
 };
 use crate::{replica::Replica, world::World};
 
 /// What is left to do.
 pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
-    let copies = Copies::of(world);
+    let copies = Replicas::of(world);
     let mut left = Vec::new();
-    let there = world.there();
-    let idle = there.iter().filter(|machine| machine.node().is_none_or(|node| node.store().is_none()));
+    let active_machines = world.active_machines();
+    let idle = active_machines.iter().filter(|machine| machine.node().is_none_or(|node| node.store().is_none()));
     left.extend(idle.map(|machine| format!("m{} does not serve", machine.at)));
     let is_removed = |node| with_view(truth, |view| view.node(node).ok().flatten().is_some_and(|node| node.removed));
-    let removed = there.iter().filter(|machine| machine.id().is_some_and(is_removed));
+    let removed = active_machines.iter().filter(|machine| machine.id().is_some_and(is_removed));
     left.extend(removed.map(|machine| format!("m{} is removed and still votes", machine.at)));
     if !world.log.leader().is_some_and(|(leader, term)| world.confirms(leader, term)) {
         left.push("nobody leads".to_owned());
@@ -70,9 +70,9 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String> {
     let (policy, views, now) =
         (RedundancyPolicy::from_settings(*view).ok()?, total_views(*view, asset.id).ok()?, view.cluster_time().ok()?);
-    let wanted = desired_scheme(asset, views, now, &policy, room).scheme;
-    let is_otherwise = asset.is_finished() && wanted != asset.scheme;
-    is_otherwise.then(|| format!("{} is kept by {} and is to be by {wanted}", asset.id, asset.scheme))
+    let desired = desired_scheme(asset, views, now, &policy, room).scheme;
+    let is_otherwise = asset.is_finished() && desired != asset.scheme;
+    is_otherwise.then(|| format!("{} is kept by {} and is to be by {desired}", asset.id, asset.scheme))
 }
 
 /// Jobs that do not end.

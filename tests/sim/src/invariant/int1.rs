@@ -10,8 +10,8 @@ use vs_core::{
 use vsd_core::storage::ChunkKey;
 
 use crate::{
-    film::Film,
     machine::{Machine, Rot, RotKind},
+    media_file::MediaFile,
     promise::Promise,
     world::World,
 };
@@ -41,16 +41,16 @@ pub(crate) fn taken(world: &World, machine: &Machine, rot: Option<Rot>) {
 /// again.
 pub(crate) fn tracks(world: &World, video: VideoId, promise: &Promise, tracks: &[Track]) {
     let kept = promise.keeps_original.then(|| ORIGINAL_TRACK.to_owned());
-    let made = promise.film.tracks().into_iter().map(str::to_owned);
-    let (named, wanted): (Vec<_>, Vec<_>) =
+    let made = promise.file.tracks().into_iter().map(str::to_owned);
+    let (named, expected): (Vec<_>, Vec<_>) =
         (tracks.iter().map(|track| track.name.clone()).collect(), kept.into_iter().chain(made).collect());
-    if named != wanted && named != [ORIGINAL_TRACK] {
-        world.violated("INT-1", format!("video {} has {named:?} and not {wanted:?}", video.short()));
+    if named != expected && named != [ORIGINAL_TRACK] {
+        world.violated("INT-1", format!("video {} has {named:?} and not {expected:?}", video.short()));
     }
 }
 
-pub(crate) fn read(world: &World, video: VideoId, film: Film, track: &str, bytes: &[u8]) {
-    if film.bytes(track).is_none_or(|film| film != bytes) {
+pub(crate) fn read(world: &World, video: VideoId, file: MediaFile, track: &str, bytes: &[u8]) {
+    if file.bytes(track).is_none_or(|file| file != bytes) {
         world.violated("INT-1", format!("{track} of video {} is not what was uploaded", video.short()));
     }
 }

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use vs_core::id::AssetId;
 
 use super::{
-    copies::{Copies, with_view},
     place1::misplaced,
+    replicas::{Replicas, with_view},
 };
 use crate::{replica::Replica, world::World};
 
 pub(crate) fn version_committed(world: &Arc<World>, after: &Replica, asset: AssetId) {
-    let copies = Copies::of(world);
+    let copies = Replicas::of(world);
     for what in misplaced(after, &copies, Some(asset)) {
         world.violated("MIG-1", format!("a version is current: {what}"));
     }

@@ -13,7 +13,7 @@ use vsd_core::{
     storage::ChunkKey,
 };
 
-use super::copies::with_view;
+use super::replicas::with_view;
 use crate::world::World;
 
 /// A node deleted a replica.

@@ -12,7 +12,6 @@ pub mod avl2;
 pub mod con1;
 pub mod con2;
 pub mod con3;
-mod copies;
 pub mod dsk1;
 pub mod dur1;
 pub mod dur2;
@@ -25,13 +24,14 @@ pub mod place1;
 pub mod plan1;
 pub mod play1;
 pub mod read1;
+mod replicas;
 pub mod show1;
 pub mod sweep1;
 pub mod sweep2;
 pub mod time1;
 
-pub use self::copies::Copies;
-pub(crate) use self::copies::{astray, groups};
+pub use self::replicas::Replicas;
+pub(crate) use self::replicas::{displaced, groups};
 
 /// How often invariants without an event are checked.
 const INTERVAL: Duration = Duration::from_secs(5);
@@ -87,7 +87,7 @@ pub(crate) fn keep_checking(world: &Arc<World>) {
 
 pub(crate) fn check_now(world: &Arc<World>) {
     let truth = world.log.truth();
-    let copies = Copies::of(world);
+    let copies = Replicas::of(world);
     dur1::check(world, &truth, &copies);
     show1::check(world, &truth);
     place1::check(world, &truth, &copies);

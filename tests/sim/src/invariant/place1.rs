@@ -9,10 +9,10 @@ use vs_core::{
 };
 use vsd_core::meta::{View, table::AssetRecord};
 
-use super::copies::{Copies, astray, groups, live, with_view};
+use super::replicas::{Replicas, displaced, groups, live, with_view};
 use crate::{replica::Replica, world::World};
 
-pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Copies<'_>) {
+pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) {
     with_view(truth, |view| {
         for what in live(&view).iter().filter_map(|asset| miscounted(&view, asset)) {
             world.violated("PLACE-1", what);
@@ -44,9 +44,9 @@ pub(crate) fn part_named(world: &World, after: &Replica, asset: AssetId, version
             let placed: Vec<_> = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
             let rows =
                 part.misplaced.iter().filter(|row| placed.contains(&(row.location, row.chunk))).filter(is_of_one);
-            let stand_ins: Vec<_> = rows.filter_map(|row| row.handoff).collect();
-            for (at, node) in stand_ins.iter().enumerate() {
-                let is_twice = stand_ins[..at].contains(node) || placed.iter().any(|(place, _)| place == node);
+            let handoffs: Vec<_> = rows.filter_map(|row| row.handoff).collect();
+            for (at, node) in handoffs.iter().enumerate() {
+                let is_twice = handoffs[..at].contains(node) || placed.iter().any(|(place, _)| place == node);
                 if is_twice {
                     world.violated("PLACE-1", format!("{node} has two members of a group of {asset}"));
                 }
@@ -57,16 +57,16 @@ pub(crate) fn part_named(world: &World, after: &Replica, asset: AssetId, version
 
 /// Compares the recorded number of misplaced replicas with their list.
 fn miscounted(view: &View<'_>, asset: &AssetRecord) -> Option<String> {
-    let rows = astray(view, asset.id);
-    let stand_ins = rows.iter().filter(|row| row.handoff.is_some()).count() as u64;
-    let (listed, counted) = ((stand_ins, rows.len() as u64 - stand_ins), (asset.handoffs, asset.missing_replicas));
+    let rows = displaced(view, asset.id);
+    let handoffs = rows.iter().filter(|row| row.handoff.is_some()).count() as u64;
+    let (listed, counted) = ((handoffs, rows.len() as u64 - handoffs), (asset.handoffs, asset.missing_replicas));
     // when all are at their locations, the list is removed step by step
     let is_right = counted == listed || asset.is_finished() && counted == (0, 0);
     (!is_right).then(|| format!("{} counts {counted:?} members astray, and lists {rows:?}", asset.id))
 }
 
 /// The misplaced replicas of one asset or of all.
-pub(super) fn misplaced(state: &Replica, copies: &Copies<'_>, of: Option<AssetId>) -> Vec<String> {
+pub(super) fn misplaced(state: &Replica, copies: &Replicas<'_>, of: Option<AssetId>) -> Vec<String> {
     let mut found = Vec::new();
     with_view(state, |view| {
         for asset in live(&view).into_iter().filter(|asset| of.is_none_or(|of| of == asset.id)) {
@@ -74,13 +74,13 @@ pub(super) fn misplaced(state: &Replica, copies: &Copies<'_>, of: Option<AssetId
                 found.push(format!("{} is placed by {}, which is forgotten", asset.id, asset.placement_epoch));
                 continue;
             };
-            let astray = astray(&view, asset.id);
+            let displaced = displaced(&view, asset.id);
             let is_missing =
                 |node, chunk| !copies.has(node, asset.id, chunk) && !copies.is_excused(&view, node, asset.id, chunk);
             for group in groups(&view, &asset) {
                 for (node, chunk) in group.replica_locations(&layout) {
-                    let is_owed = astray.iter().any(|row| row.location == node && row.chunk == chunk.hash);
-                    if !is_owed && is_missing(node, chunk.hash) {
+                    let is_recorded = displaced.iter().any(|row| row.location == node && row.chunk == chunk.hash);
+                    if !is_recorded && is_missing(node, chunk.hash) {
                         found.push(format!(
                             "{node} lacks {} of {} by {}",
                             chunk.hash.short(),
@@ -90,7 +90,7 @@ pub(super) fn misplaced(state: &Replica, copies: &Copies<'_>, of: Option<AssetId
                     }
                 }
             }
-            for row in astray {
+            for row in displaced {
                 if let Some(node) = row.handoff.filter(|node| is_missing(*node, row.chunk)) {
                     found.push(format!(
                         "{node} stands in for {} and lacks {} of {}",

@@ -4,7 +4,7 @@
 use vs_core::id::AssetId;
 use vsd_core::meta::{Command, table::LeaderTerm};
 
-use super::copies::with_view;
+use super::replicas::with_view;
 use crate::{replica::Replica, world::World};
 
 /// The term of the leader that proposes this.

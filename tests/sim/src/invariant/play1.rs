@@ -3,7 +3,7 @@
 use vs_core::id::VideoId;
 use vsplay_core::event::{ChunkIndex, EndReason};
 
-use crate::{film::Film, world::World};
+use crate::{media_file::MediaFile, world::World};
 
 /// The player outputs a chunk that it does not have.
 pub(crate) fn feeds_nothing(world: &World, video: VideoId, at: ChunkIndex) {
@@ -11,8 +11,8 @@ pub(crate) fn feeds_nothing(world: &World, video: VideoId, at: ChunkIndex) {
 }
 
 /// A track was played.
-pub(crate) fn played(world: &World, video: VideoId, film: Film, track: &str, given: &[u8]) {
-    if film.bytes(track).is_none_or(|film| film != given) {
+pub(crate) fn played(world: &World, video: VideoId, file: MediaFile, track: &str, given: &[u8]) {
+    if file.bytes(track).is_none_or(|file| file != given) {
         world.violated("PLAY-1", format!("{track} of video {} was not played as it is", video.short()));
     }
 }

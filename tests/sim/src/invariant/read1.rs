@@ -27,7 +27,7 @@ pub(crate) fn look(world: &Arc<World>, number: usize) {
 impl World {
     /// Whether a video is readable through some node.
     pub(crate) async fn reads(self: &Arc<Self>, video: VideoId, number: usize) -> bool {
-        let client = Client::new(self, crate::run::JUDGES + number);
+        let client = Client::new(self, crate::run::CHECKERS + number);
         for attempt in number..number + ATTEMPTS {
             if client.read(video, client.choose(attempt as u64)).await {
                 return true;
@@ -39,9 +39,9 @@ impl World {
 
     /// Whether all nodes and disks are up, and there is a leader.
     fn all_serve(&self) -> bool {
-        let leads = self.log.leader().is_some_and(|(leader, term)| self.confirms(leader, term));
-        leads
-            && self.there().iter().all(|machine| {
+        let known_leader = self.log.leader().is_some_and(|(leader, term)| self.confirms(leader, term));
+        known_leader
+            && self.active_machines().iter().all(|machine| {
                 let serves = machine.node().is_some_and(|node| node.store().is_some());
                 serves && machine.drives().iter().all(|drive| drive.hidden.is_empty() && drive.reader.is_some())
             })

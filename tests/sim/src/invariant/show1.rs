@@ -5,7 +5,7 @@ use std::sync::Arc;
 use vs_core::limit::PAGE_ITEMS_MAX;
 use vsd_core::meta::table::AssetIdState;
 
-use super::copies::with_view;
+use super::replicas::with_view;
 use crate::{replica::Replica, world::World};
 
 pub(crate) fn check(world: &Arc<World>, truth: &Replica) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::copies::{groups, live, with_view};
+use super::replicas::{groups, live, with_view};
 use crate::{replica::Replica, world::World};
 
 /// Replicas that belong to no asset or to another node.
@@ -18,7 +18,7 @@ pub(crate) fn unwanted(world: &World, truth: &Replica) -> Vec<String> {
         }
     });
     let mut found = Vec::new();
-    for machine in world.there() {
+    for machine in world.active_machines() {
         let Some(node) = machine.id() else { continue };
         for drive in machine.drives().iter() {
             let listed = drive.reader.iter().flat_map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));

@@ -14,7 +14,7 @@ use vsd_core::{
 
 use super::{
     Node,
-    care::books,
+    maintenance::maintenance_state,
     store::{Dir, Store},
 };
 use crate::{
@@ -22,7 +22,7 @@ use crate::{
     kernel::ProcessId,
     machine::Machine,
     message::{Reply, Request},
-    net::End,
+    net::Endpoint,
     random::Stream,
     world::World,
 };
@@ -54,7 +54,7 @@ impl World {
 
     /// Joins the cluster. Repeating this gives the same id.
     async fn join(self: Arc<Self>, machine: Arc<Machine>, process: ProcessId) {
-        let from = End::Machine(machine.at);
+        let from = Endpoint::Machine(machine.at);
         let mut asked = 0;
         loop {
             let command = Command::NodeJoin { key: machine.kept().key, spec: spec(&machine) };
@@ -136,15 +136,15 @@ impl Node {
         };
         let dirs: Vec<_> =
             ids.iter().enumerate().filter_map(|(at, id)| self.open(at, *id, faulty(specs[at].key))).collect();
-        let dice = Stream::of(self.world.seed(), &format!("disks of {}", self.process_name()));
-        let store = Arc::new(Store::new(Arc::clone(&self.world), Arc::clone(&self.machine), self.id, dirs, dice));
+        let rng = Stream::of(self.world.seed(), &format!("disks of {}", self.process_name()));
+        let store = Arc::new(Store::new(Arc::clone(&self.world), Arc::clone(&self.machine), self.id, dirs, rng));
         if self.store.set(Arc::clone(&store)).is_err() {
             return;
         }
         self.say(|| "serves".to_owned());
         for dir in &store.dirs {
             self.world.begin(self.process, Arc::clone(&store).write(Arc::clone(dir)));
-            self.world.begin(self.process, Arc::clone(&store).care(Arc::clone(dir)));
+            self.world.begin(self.process, Arc::clone(&store).maintain(Arc::clone(dir)));
         }
         self.world.begin(self.process, Arc::clone(&self).keep_sweeping());
         self.world.begin(self.process, Arc::clone(&self).keep_finishing_uploads());
@@ -162,12 +162,12 @@ impl Node {
         let drive = &mut drives[at];
         (drive.dir, drive.mended) = (Some(id), false);
         drive.opened += 1;
-        let mut dice = Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
+        let mut rng = Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
         let config = EngineConfig {
             failed_fsync,
             superblock_bytes_max: self.world.shape().superblock_bytes,
             reserve_bytes: self.world.shape().reserve_bytes,
-            ..EngineConfig::new(id, dice.bytes())
+            ..EngineConfig::new(id, rng.bytes())
         };
         let mut is_blind = failed_fsync || drive.is_unreadable();
         drive.disk.with_faults(|faults| is_blind |= faults.read_errno.is_some());
@@ -177,8 +177,8 @@ impl Node {
                 recovery.findings.iter().for_each(|finding| self.say(|| format!("{id}: {finding}")));
                 // a sync that fails during the open has the same effect
                 is_blind |= engine.read_only_reason().is_some();
-                let books = books(&self.world, drive, self.world.wall_ms(self.machine.at));
-                let dir = Dir::new(id, at, engine, self.kernel().now(), books);
+                let maintenance_state = maintenance_state(&self.world, drive, self.world.wall_ms(self.machine.at));
+                let dir = Dir::new(id, at, engine, self.kernel().now(), maintenance_state);
                 drive.reader = Some(dir.reader.clone());
                 dsk1::opened(&self.world, self.machine.at, drive, former.as_ref(), is_blind);
                 Some(dir)
@@ -193,12 +193,12 @@ impl Node {
     }
 
     async fn keep_telling_faults(self: Arc<Self>) {
-        let mut told = 0;
+        let mut reported = 0;
         loop {
             self.kernel().sleep(FAULT_POLL).await;
             let Some(store) = self.store() else { continue };
             let failed = store.failed_fsyncs();
-            if failed.len() == told {
+            if failed.len() == reported {
                 continue;
             }
             let mut dirs = dir_specs(&self.machine);
@@ -211,7 +211,7 @@ impl Node {
             }
             let update = Command::NodeUpdate { node: self.id, spec: spec(&self.machine), dirs };
             if self.propose(update).await.is_ok_and(|answer| answer.into_result().is_ok()) {
-                told = failed.len();
+                reported = failed.len();
             }
         }
     }

@@ -2,14 +2,14 @@
 //! decisions of its own.
 
 pub(crate) mod boot;
-pub(crate) mod care;
-mod hand;
-mod lead;
+mod gc;
+pub(crate) mod host;
+mod leader_tasks;
+mod leadership;
+pub(crate) mod maintenance;
 mod serve;
-pub(crate) mod shell;
+mod shared_node;
 mod store;
-mod sweep;
-mod tend;
 mod upload;
 
 use std::{
@@ -40,7 +40,7 @@ const SILENCE_MAX: Duration = Duration::from_millis(1_300);
 
 /// The leader, as far as this node knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Leads {
+pub enum KnownLeader {
     Me(LeaderTerm),
     Other(NodeId),
     Nobody,
@@ -48,7 +48,7 @@ pub enum Leads {
 
 /// What the node knows about leaders.
 #[derive(Debug, Default)]
-struct Standing {
+struct Leadership {
     /// The highest known term, and its leader.
     term: LeaderTerm,
     /// When its leader was last heard.
@@ -66,12 +66,12 @@ pub struct Node {
     /// The known commit index, and the applied index.
     committed: Watched<u64>,
     applied: Watched<u64>,
-    standing: Mutex<Standing>,
-    picture: Mutex<Arc<ClusterView>>,
+    leadership: Mutex<Leadership>,
+    cluster: Mutex<Arc<ClusterView>>,
     /// As leader.
     health: Mutex<FailureDetector>,
     reports: Mutex<BTreeMap<NodeId, (u64, ClusterNode)>>,
-    beat: Watched<u64>,
+    heartbeat: Watched<u64>,
     /// What waits for disk space.
     standstill: Mutex<FullNodeReport>,
     layouts: LayoutCache,
@@ -79,7 +79,7 @@ pub struct Node {
     /// Uploads that are processed here, and those that were declined.
     finishing: Mutex<BTreeSet<UploadId>>,
     left: Mutex<DeclinedUploads>,
-    dice: Mutex<Stream>,
+    rng: Mutex<Stream>,
 }
 
 impl std::fmt::Debug for Node {
@@ -91,7 +91,7 @@ impl std::fmt::Debug for Node {
 impl Node {
     fn new(world: Arc<World>, machine: Arc<Machine>, process: ProcessId, id: NodeId) -> Self {
         let now_ms = millis(world.kernel.now());
-        let dice = Stream::of(world.seed(), &format!("node {} {now_ms}", machine.at));
+        let rng = Stream::of(world.seed(), &format!("node {} {now_ms}", machine.at));
         let applied = machine.kept().replica.applied();
         Self {
             world,
@@ -100,17 +100,17 @@ impl Node {
             id,
             committed: Watched::new(applied),
             applied: Watched::new(applied),
-            standing: Mutex::default(),
-            picture: Mutex::default(),
+            leadership: Mutex::default(),
+            cluster: Mutex::default(),
             health: Mutex::new(FailureDetector::new(now_ms)),
             reports: Mutex::default(),
-            beat: Watched::new(0),
+            heartbeat: Watched::new(0),
             standstill: Mutex::default(),
             layouts: LayoutCache::default(),
             store: OnceLock::new(),
             finishing: Mutex::default(),
             left: Mutex::default(),
-            dice: Mutex::new(dice),
+            rng: Mutex::new(rng),
         }
     }
 
@@ -144,8 +144,8 @@ impl Node {
         &self.world.kernel
     }
 
-    fn standing(&self) -> MutexGuard<'_, Standing> {
-        lock(&self.standing)
+    fn leadership(&self) -> MutexGuard<'_, Leadership> {
+        lock(&self.leadership)
     }
 
     /// This node's state.

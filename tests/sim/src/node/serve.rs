@@ -18,10 +18,10 @@ use vsd_core::{
     storage::ChunkKey,
 };
 
-use super::{Leads, Node};
+use super::{KnownLeader, Node};
 use crate::{
     invariant::{dsk1, int1},
-    message::{FilmInfo, NotProposed, Refused, Reply, Request},
+    message::{NotProposed, Refused, Reply, Request, VideoInfo},
     reader::Consistency,
     replica::Snapshot,
 };
@@ -32,7 +32,7 @@ const LOG_TIMEOUT: Duration = Duration::from_secs(10);
 impl Node {
     pub(crate) async fn serve(self: &Arc<Self>, request: Request) -> Reply {
         match request {
-            Request::Beat { term, commit, picture } => self.hear_leader(term, commit, picture),
+            Request::Heartbeat { term, commit, cluster } => self.on_heartbeat(term, commit, cluster),
             Request::Propose { client, command } => Reply::Proposed(self.propose_here(client, command).await),
             Request::ReadIndex => Reply::Index(self.own_index()),
             Request::Put { to, .. } | Request::Get { to, .. } | Request::Check { to, .. } if to != self.id => {
@@ -40,7 +40,7 @@ impl Node {
             }
             Request::Put { asset, chunk, bytes, index, .. } => {
                 let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
-                store.hear(asset, index);
+                store.on_newer_index(asset, index);
                 let stored = store.put(asset, chunk, bytes).await;
                 self.say(|| format!("takes {asset} {} known to {index}: {stored:?}", chunk.short()));
                 if stored.is_ok() {
@@ -61,14 +61,14 @@ impl Node {
             Request::Check { asset, chunks, index, deep, .. } => self.check(asset, &chunks, index, deep).await,
             Request::Ping => Reply::Pong,
             Request::Begin(begin) => self.begin_upload(*begin).await,
-            Request::Append { upload, film } => {
-                self.machine.kept().spool.insert(upload, film);
+            Request::Append { upload, file } => {
+                self.machine.kept().spool.insert(upload, file);
                 Reply::Appended(Ok(()))
             }
             Request::Finish { upload } => self.finish_upload(upload).await,
             Request::Upload { upload } => Reply::Upload(self.upload(upload).await),
             Request::Order { client, command } => Reply::Ordered(self.order(client, command).await),
-            Request::Film { video, consistency } => Reply::Film(self.film(video, consistency).await),
+            Request::VideoInfo { video, consistency } => Reply::VideoInfo(self.video_info(video, consistency).await),
             Request::Part { asset, version, ballot, track, no } => {
                 Reply::Part(self.part(asset, version, ballot, &track, no).await)
             }
@@ -78,8 +78,8 @@ impl Node {
     async fn check(&self, asset: AssetId, chunks: &[ChunkHash], index: u64, deep: bool) -> Reply {
         let Some(store) = self.store() else { return Reply::Held(Vec::new()) };
         let held = store.check(asset, chunks, index, deep).await;
-        let said = chunks.iter().copied().zip(held.iter().copied());
-        for (hash, _) in said.filter(|(_, held)| *held == ReplicaState::Stored) {
+        let states = chunks.iter().copied().zip(held.iter().copied());
+        for (hash, _) in states.filter(|(_, held)| *held == ReplicaState::Stored) {
             self.world.oracle.counted_on(self.id, ChunkKey { hash, asset }, index);
         }
         Reply::Held(held)
@@ -91,7 +91,7 @@ impl Node {
         client: Option<(ClientId, u64)>,
         command: Command,
     ) -> Result<Response, NotProposed> {
-        let Leads::Me(term) = self.leads() else { return Err(NotProposed::NotLeader) };
+        let KnownLeader::Me(term) = self.known_leader() else { return Err(NotProposed::NotLeader) };
         let entry = CommandEntry { wall_ms: self.wall_ms(), client, command };
         let written = self.world.submit(self.id, term.term, entry);
         match self.kernel().timeout(LOG_TIMEOUT, written).await {
@@ -102,7 +102,7 @@ impl Node {
 
     /// The commit index for a linearizable read, if this node still leads.
     pub(super) fn own_index(&self) -> Option<u64> {
-        let Leads::Me(term) = self.leads() else { return None };
+        let KnownLeader::Me(term) = self.known_leader() else { return None };
         self.world.confirms(self.id, term.term).then(|| self.world.log.committed())
     }
 
@@ -140,7 +140,11 @@ impl Node {
         self.propose_for(client, command).await
     }
 
-    async fn film(&self, video: VideoId, consistency: Consistency) -> Result<Option<Box<FilmInfo>>, Unavailable> {
+    async fn video_info(
+        &self,
+        video: VideoId,
+        consistency: Consistency,
+    ) -> Result<Option<Box<VideoInfo>>, Unavailable> {
         let state = match consistency {
             Consistency::Linearizable => self.linearizable_state().await?,
             Consistency::Stale => self.local_state(),
@@ -150,13 +154,13 @@ impl Node {
         let Some(head) = view.head(record.asset)? else { return Ok(None) };
         let layouts = self.layouts().for_reader(&view, head.placement_epoch)?;
         let layouts = layouts.iter().map(|layout| (**layout).clone()).collect();
-        let picture = self.cluster_view();
+        let cluster = self.cluster_view();
         let mut nodes: Vec<NodeId> =
             view.nodes(None, PAGE_ITEMS_MAX)?.into_iter().filter(|node| !node.removed).map(|node| node.id).collect();
         nodes.sort_unstable();
-        let is_away = |node: &NodeId| picture.node(*node).is_some_and(|node| !node.state.is_up());
+        let is_away = |node: &NodeId| cluster.node(*node).is_some_and(|node| !node.state.is_up());
         let away = nodes.iter().copied().filter(is_away).collect();
-        Ok(Some(Box::new(FilmInfo { video, head, layouts, nodes, away })))
+        Ok(Some(Box::new(VideoInfo { video, head, layouts, nodes, away })))
     }
 
     /// Parts never change, so any state that has it will do.

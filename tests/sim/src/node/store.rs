@@ -2,7 +2,7 @@
 //!
 //! A disk call takes time before and after its effect. So if the process is killed or stopped meanwhile, the call may
 //! or may not have happened, without an answer. A change takes most of its time before the effect, and killing the
-//! process then leaves any part of it ([`Dir::tear`]).
+//! process then leaves any part of it ([`Dir::write_partly`]).
 
 use std::{
     collections::{BTreeSet, VecDeque},
@@ -55,7 +55,7 @@ type Answer<T> = oneshot::Sender<Result<T, WriteError>>;
 
 /// The result of deleting an unneeded replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Swept {
+pub(super) enum DeleteOutcome {
     Dropped,
     Void,
     Absent,
@@ -63,7 +63,7 @@ pub(super) enum Swept {
 
 enum Ask {
     Write(WriteOp, Answer<WriteOutcome>),
-    Drop { key: ChunkKey, decided_at: u64, answer: Answer<Swept> },
+    Drop { key: ChunkKey, decided_at: u64, answer: Answer<DeleteOutcome> },
     Retire(Compaction<SimDisk>, oneshot::Sender<Result<u64, RetireError>>),
 }
 
@@ -79,7 +79,7 @@ pub struct Dir {
     under_way: Mutex<Vec<WriteOp>>,
     pub(super) opened: Duration,
     /// The maintenance state, and the number of operator actions.
-    pub(super) books: Mutex<MaintenanceState>,
+    pub(super) maintenance: Mutex<MaintenanceState>,
     pub(super) ordered: Watched<u64>,
 }
 
@@ -90,7 +90,7 @@ pub struct Store {
     pub dirs: Vec<Arc<Dir>>,
     guard: Mutex<GcFence>,
     ended: Watched<u64>,
-    dice: Mutex<Stream>,
+    rng: Mutex<Stream>,
 }
 
 impl std::fmt::Debug for Store {
@@ -111,7 +111,7 @@ impl Dir {
         drive: usize,
         engine: Engine<SimDisk>,
         opened: Duration,
-        books: MaintenanceState,
+        maintenance: MaintenanceState,
     ) -> Self {
         Self {
             id,
@@ -122,7 +122,7 @@ impl Dir {
             arrived: Watched::new(0),
             under_way: Mutex::default(),
             opened,
-            books: Mutex::new(books),
+            maintenance: Mutex::new(maintenance),
             ordered: Watched::new(0),
         }
     }
@@ -147,13 +147,13 @@ impl Dir {
     }
 
     /// Why it is read-only, if it is.
-    pub fn refusal(&self) -> Option<ReadOnlyReason> {
+    pub fn read_only_reason(&self) -> Option<ReadOnlyReason> {
         lock(&self.engine).read_only_reason().cloned()
     }
 
     /// After a crash: the change in progress reaches the disk up to this many calls. Returns whether that was only a
     /// part of it.
-    pub(crate) fn tear(&self, disk: &SimDisk, calls: usize) -> bool {
+    pub(crate) fn write_partly(&self, disk: &SimDisk, calls: usize) -> bool {
         let ops = std::mem::take(&mut *lock(&self.under_way));
         if ops.is_empty() {
             return false;
@@ -164,10 +164,10 @@ impl Dir {
 }
 
 impl Store {
-    pub(super) fn new(world: Arc<World>, machine: Arc<Machine>, node: NodeId, dirs: Vec<Dir>, dice: Stream) -> Self {
+    pub(super) fn new(world: Arc<World>, machine: Arc<Machine>, node: NodeId, dirs: Vec<Dir>, rng: Stream) -> Self {
         let dirs = dirs.into_iter().map(Arc::new).collect();
         let (guard, ended) = (Mutex::default(), Watched::new(0));
-        Self { world, machine, node, dirs, guard, ended, dice: Mutex::new(dice) }
+        Self { world, machine, node, dirs, guard, ended, rng: Mutex::new(rng) }
     }
 
     pub(super) async fn take_half(&self, drive: usize, most: Duration) {
@@ -177,7 +177,7 @@ impl Store {
     /// Waits for some quarters of a call's time.
     async fn take(&self, drive: usize, most: Duration, quarters: u32) {
         let slow = self.machine.drives().get(drive).map_or(Duration::ZERO, |drive| drive.slow);
-        let took = lock(&self.dice).duration(Duration::ZERO, most * quarters / 4);
+        let took = lock(&self.rng).duration(Duration::ZERO, most * quarters / 4);
         self.world.kernel.sleep(took + slow * quarters / 4).await;
     }
 
@@ -187,10 +187,10 @@ impl Store {
     }
 
     /// A busy machine may pause anywhere, also between a decision and its effect.
-    pub(super) async fn hesitate(&self) {
+    pub(super) async fn random_pause(&self) {
         let pause = {
-            let mut dice = lock(&self.dice);
-            if dice.permille(BUSY_PERMILLE) { dice.duration(Duration::ZERO, BUSY_MAX) } else { Duration::ZERO }
+            let mut rng = lock(&self.rng);
+            if rng.permille(BUSY_PERMILLE) { rng.duration(Duration::ZERO, BUSY_MAX) } else { Duration::ZERO }
         };
         self.world.kernel.sleep(pause).await;
     }
@@ -240,7 +240,7 @@ impl Store {
         }
     }
 
-    async fn drop_group(&self, dir: &Dir, key: ChunkKey, decided_at: u64, answer: Answer<Swept>) {
+    async fn drop_group(&self, dir: &Dir, key: ChunkKey, decided_at: u64, answer: Answer<DeleteOutcome>) {
         let (mut keys, mut answers) = (vec![(key, decided_at)], vec![answer]);
         {
             let mut asked = lock(&dir.asked);
@@ -260,13 +260,15 @@ impl Store {
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
         let mut outcomes = lock(&dir.engine).write_group(&ops).into_iter();
-        let swept = |outcome| if outcome == WriteOutcome::Absent { Swept::Absent } else { Swept::Dropped };
-        let made = |holds| if holds { outcomes.next().map(|made| made.map(swept)) } else { Some(Ok(Swept::Void)) };
+        let swept =
+            |outcome| if outcome == WriteOutcome::Absent { DeleteOutcome::Absent } else { DeleteOutcome::Dropped };
+        let made =
+            |holds| if holds { outcomes.next().map(|made| made.map(swept)) } else { Some(Ok(DeleteOutcome::Void)) };
         let made: Vec<_> = hold.into_iter().map(made).collect();
         for ((key, decided_at), made) in keys.iter().zip(&made) {
             let drive = &mut self.machine.drives()[dir.drive];
             drive.dropping.remove(key);
-            if let Some(Ok(Swept::Dropped)) = made {
+            if let Some(Ok(DeleteOutcome::Dropped)) = made {
                 // a delete also applies to replicas that are hidden now
                 drive.hidden.remove(key);
                 drive.dropped.insert(*key);
@@ -297,7 +299,7 @@ impl Store {
         int1::taken(&self.world, &self.machine, rot);
     }
 
-    pub(super) fn hear(&self, asset: AssetId, index: u64) {
+    pub(super) fn on_newer_index(&self, asset: AssetId, index: u64) {
         self.world.oracle.sent(self.node, asset, index);
         lock(&self.guard).record_sender_index(asset, index);
     }
@@ -332,20 +334,20 @@ impl Store {
     fn condition(&self, dir: &Dir) -> DirHealth {
         let drives = self.machine.drives();
         let drive = &drives[dir.drive];
-        let (is_slow, refuses) = (drive.slow >= SLOW_AFTER, dir.refusal().is_some());
-        DirHealth { is_slow, is_read_only: refuses, space: drive.disk.space().ok() }
+        let (is_slow, is_read_only) = (drive.slow >= SLOW_AFTER, dir.read_only_reason().is_some());
+        DirHealth { is_slow, is_read_only, space: drive.disk.space().ok() }
     }
 
     /// The directories in the order in which they are tried for a new chunk.
     fn candidates(&self, key: &ChunkKey) -> Vec<&Arc<Dir>> {
         let candidate = |dir: &Arc<Dir>| {
             let condition = self.condition(dir);
-            let standing = condition.write_preference(DISK_FULL_PERCENT);
-            let holds = standing != WritePreference::Slow && dir.reader.chunk_bytes(key).is_some();
+            let preference = condition.write_preference(DISK_FULL_PERCENT);
+            let holds = preference != WritePreference::Slow && dir.reader.chunk_bytes(key).is_some();
             let capacity_bytes = condition.space.map_or(0, |space| space.total);
             DirCandidate {
                 dir: dir.id,
-                preference: if holds { WritePreference::HasChunk } else { standing },
+                preference: if holds { WritePreference::HasChunk } else { preference },
                 capacity_bytes,
             }
         };
@@ -384,7 +386,7 @@ impl Store {
         index: u64,
         deep: bool,
     ) -> Vec<ReplicaState> {
-        self.hear(asset, index);
+        self.on_newer_index(asset, index);
         let is_settled = self.settle(asset).await;
         let mut held = Vec::with_capacity(chunks.len());
         for chunk in chunks {
@@ -437,7 +439,7 @@ impl Store {
         &self,
         keys: &[ChunkKey],
         decided_at: u64,
-    ) -> Vec<(ChunkKey, Result<Swept, WriteError>)> {
+    ) -> Vec<(ChunkKey, Result<DeleteOutcome, WriteError>)> {
         let copies = keys.iter().flat_map(|key| self.holders(key).into_iter().map(move |dir| (*key, dir)));
         let asked: Vec<_> = copies
             .map(|(key, dir)| {
@@ -466,22 +468,23 @@ impl Store {
     }
 
     /// Changes whenever a directory becomes read-only.
-    pub(super) fn mark(&self) -> u64 {
-        let mut mark = DefaultHasher::new();
+    pub(super) fn read_only_marker(&self) -> u64 {
+        let mut read_only_marker = DefaultHasher::new();
         for dir in &self.dirs {
-            (dir.id.0, dir.reader.stats_with_space(None).quarantined_bytes, dir.refusal().is_some()).hash(&mut mark);
+            (dir.id.0, dir.reader.stats_with_space(None).quarantined_bytes, dir.read_only_reason().is_some())
+                .hash(&mut read_only_marker);
         }
-        mark.finish()
+        read_only_marker.finish()
     }
 
     /// Whether any directory is read-only.
-    pub(crate) fn refuses(&self) -> bool {
-        self.dirs.iter().any(|dir| dir.refusal().is_some())
+    pub(crate) fn is_read_only(&self) -> bool {
+        self.dirs.iter().any(|dir| dir.read_only_reason().is_some())
     }
 
     /// Directories with a failed fsync, and the error.
     pub(super) fn failed_fsyncs(&self) -> Vec<(DirId, String)> {
-        let failed = |dir: &Arc<Dir>| match dir.refusal() {
+        let failed = |dir: &Arc<Dir>| match dir.read_only_reason() {
             Some(ReadOnlyReason::FailedFsync(why)) => Some((dir.id, why)),
             _ => None,
         };

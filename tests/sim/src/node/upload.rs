@@ -19,8 +19,8 @@ use vsd_core::{
 
 use super::Node;
 use crate::{
-    film::Film,
     kernel::{Watched, lock},
+    media_file::MediaFile,
     random::Stream,
 };
 
@@ -58,7 +58,7 @@ impl Node {
     }
 
     async fn finish(self: Arc<Self>, upload: UploadId) {
-        let shop = Shop { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
+        let shop = SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
         match Box::pin(process::process_upload(&shop, upload)).await {
             UploadOutcome::Finished => drop(self.machine.kept().spool.remove(&upload)),
             UploadOutcome::Declined => {
@@ -71,20 +71,20 @@ impl Node {
     }
 }
 
-struct Shop {
+struct SimUploadHost {
     node: Arc<Node>,
     upload: UploadId,
     is_stopped: Watched<bool>,
 }
 
-impl Shop {
-    fn film(&self) -> Result<Film, Failure> {
+impl SimUploadHost {
+    fn file(&self) -> Result<MediaFile, Failure> {
         let kept = self.node.machine.kept();
-        let film = kept.spool.get(&self.upload).and_then(|bytes| Film::of(bytes));
-        film.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no film"))
+        let file = kept.spool.get(&self.upload).and_then(|bytes| MediaFile::of(bytes));
+        file.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no film"))
     }
 
-    fn dice(&self, program: &str) -> Stream {
+    fn rng(&self, program: &str) -> Stream {
         let now = self.node.now();
         Stream::of(self.node.world.seed(), &format!("{program} of {} {now:?}", self.upload.short()))
     }
@@ -94,11 +94,11 @@ fn killed() -> ProcessError {
     ProcessError::Killed("it was killed".to_owned())
 }
 
-impl UploadHost for Shop {
+impl UploadHost for SimUploadHost {
     type Node = Node;
     type UploadSlot = ();
     type SpoolWriter = BytesMut;
-    type MediaProcess = Cutter;
+    type MediaProcess = SimProcess;
     type MemoryPermit = ();
 
     fn node(&self) -> &Node {
@@ -116,7 +116,7 @@ impl UploadHost for Shop {
     }
 
     fn is_spooled(&self, bytes: u64) -> Result<bool, Failure> {
-        Ok(self.node.machine.kept().spool.get(&self.upload).is_some_and(|film| film.len() as u64 == bytes))
+        Ok(self.node.machine.kept().spool.get(&self.upload).is_some_and(|file| file.len() as u64 == bytes))
     }
 
     fn check_spool_space(&self, more: u64) -> Result<(), Failure> {
@@ -128,8 +128,8 @@ impl UploadHost for Shop {
     async fn read_spool(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
         let at = usize::try_from(at).unwrap_or(usize::MAX);
         let kept = self.node.machine.kept();
-        let film = kept.spool.get(&self.upload).filter(|film| at + bytes <= film.len());
-        film.map(|film| film.slice(at..at + bytes)).ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))
+        let file = kept.spool.get(&self.upload).filter(|file| at + bytes <= file.len());
+        file.map(|file| file.slice(at..at + bytes)).ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))
     }
 
     async fn create_spool(&self) -> Result<BytesMut, Failure> {
@@ -137,46 +137,46 @@ impl UploadHost for Shop {
         Ok(BytesMut::new())
     }
 
-    async fn append_spool(&self, mut film: BytesMut, bytes: Bytes) -> Result<BytesMut, Failure> {
-        film.extend_from_slice(&bytes);
-        Ok(film)
+    async fn append_spool(&self, mut file: BytesMut, bytes: Bytes) -> Result<BytesMut, Failure> {
+        file.extend_from_slice(&bytes);
+        Ok(file)
     }
 
-    async fn sync_spool(&self, film: BytesMut) -> Result<(), Failure> {
-        self.node.machine.kept().spool.insert(self.upload, film.freeze());
+    async fn sync_spool(&self, file: BytesMut) -> Result<(), Failure> {
+        self.node.machine.kept().spool.insert(self.upload, file.freeze());
         Ok(())
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        if self.dice("probe").permille(KILLED_PERMILLE) {
+        if self.rng("probe").permille(KILLED_PERMILLE) {
             return Err(killed());
         }
-        let said = self.film().map_err(ProcessError::NotRunnable)?.probe();
-        plan_media(said.as_bytes()).map_err(|why| ProcessError::Failed(why.to_string()))
+        let output = self.file().map_err(ProcessError::NotRunnable)?.probe();
+        plan_media(output.as_bytes()).map_err(|why| ProcessError::Failed(why.to_string()))
     }
 
-    fn start_process(&self, track: &TrackPlan) -> Result<Cutter, Failure> {
-        let film = self.film()?;
-        let mut output = Bytes::from(film.output(track));
-        let mut dice = self.dice(&track.track.name);
-        let (ended, until) = if dice.permille(KILLED_PERMILLE) {
-            (Err(killed()), dice.below(output.len()))
+    fn start_process(&self, track: &TrackPlan) -> Result<SimProcess, Failure> {
+        let file = self.file()?;
+        let mut output = Bytes::from(file.output(track));
+        let mut rng = self.rng(&track.track.name);
+        let (ended, until) = if rng.permille(KILLED_PERMILLE) {
+            (Err(killed()), rng.below(output.len()))
         } else {
             (Ok(()), output.len())
         };
         output.truncate(until);
         let mut pieces = VecDeque::new();
         while !output.is_empty() {
-            let bytes = usize::try_from(dice.between(OUTPUT_BYTES.0, OUTPUT_BYTES.1)).unwrap_or(1);
+            let bytes = usize::try_from(rng.between(OUTPUT_BYTES.0, OUTPUT_BYTES.1)).unwrap_or(1);
             pieces.push_back(output.split_to(bytes.min(output.len())));
         }
-        Ok(Cutter { node: Arc::clone(&self.node), pieces, pause: film.cutting(), ended })
+        Ok(SimProcess { node: Arc::clone(&self.node), pieces, pause: file.cutting(), ended })
     }
 
     async fn reserve_memory(&self, _: usize) {}
 
     fn chunk_bytes_max(&self) -> usize {
-        self.film().map_or(vs_core::limit::CHUNK_BYTES_MAX, Film::chunk_bytes_max)
+        self.file().map_or(vs_core::limit::CHUNK_BYTES_MAX, MediaFile::chunk_bytes_max)
     }
 
     fn on_event(&self, news: UploadEvent<'_>) {
@@ -185,14 +185,14 @@ impl UploadHost for Shop {
 }
 
 /// A simulated ffmpeg.
-struct Cutter {
+struct SimProcess {
     node: Arc<Node>,
     pieces: VecDeque<Bytes>,
     pause: Duration,
     ended: Result<(), ProcessError>,
 }
 
-impl Program for Cutter {
+impl Program for SimProcess {
     async fn read(&mut self) -> Result<Bytes, ProcessError> {
         self.node.sleep(self.pause).await;
         Ok(self.pieces.pop_front().unwrap_or_default())

@@ -22,13 +22,13 @@ const MOVE_BYTES: u64 = 8 << 10;
 
 /// What an operator can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Care {
+pub(crate) enum MaintenanceRequest {
     Scrub,
     Compact,
 }
 
 /// The maintenance state of a directory that is opened now.
-pub(super) fn books(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceState {
+pub(super) fn state(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceState {
     let compact_bytes_per_s = world.shape().compact_bytes_per_s;
     let terms = MaintenanceConfig {
         scrub: SCRUB,
@@ -37,38 +37,40 @@ pub(super) fn books(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceSt
         burst_bytes: MOVE_BYTES,
         batch_bytes: MOVE_BYTES,
     };
-    let (damaged, kept) = drive.care.clone().unzip();
+    let (damaged, kept) = drive.maintain.clone().unzip();
     MaintenanceState::restore(terms, kept, damaged.unwrap_or_default(), wall_ms)
 }
 
 impl Store {
     /// Applies an operator's action to every directory.
-    pub(crate) fn order(&self, order: Care) {
+    pub(crate) fn request_maintenance(&self, request_maintenance: MaintenanceRequest) {
         let wall_ms = self.world.wall_ms(self.machine.at);
         for dir in &self.dirs {
             let now = self.world.kernel.now().saturating_sub(dir.opened);
-            let mut books = lock(&dir.books);
-            match order {
-                Care::Scrub => books.apply_scrub_action(MaintenanceAction::Start, now, wall_ms),
-                Care::Compact => books.apply_compaction_action(MaintenanceAction::Start, Some(1), now, wall_ms),
+            let mut state = lock(&dir.state);
+            match request_maintenance {
+                MaintenanceRequest::Scrub => state.apply_scrub_action(MaintenanceAction::Start, now, wall_ms),
+                MaintenanceRequest::Compact => {
+                    state.apply_compaction_action(MaintenanceAction::Start, Some(1), now, wall_ms)
+                }
             };
-            drop(books);
+            drop(state);
             dir.ordered.change(|orders| *orders += 1);
         }
     }
 
     /// Maintains a directory.
-    pub(super) async fn care(self: Arc<Self>, dir: Arc<Dir>) {
-        run_maintenance(&Cared { store: self, dir }).await;
+    pub(super) async fn maintain(self: Arc<Self>, dir: Arc<Dir>) {
+        run_maintenance(&DirMaintenance { store: self, dir }).await;
     }
 }
 
-struct Cared {
+struct DirMaintenance {
     store: Arc<Store>,
     dir: Arc<Dir>,
 }
 
-impl MaintenanceHost for Cared {
+impl MaintenanceHost for DirMaintenance {
     type Disk = SimDisk;
 
     fn now(&self) -> Duration {
@@ -80,7 +82,7 @@ impl MaintenanceHost for Cared {
     }
 
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
-        with(&mut lock(&self.dir.books))
+        with(&mut lock(&self.dir.state))
     }
 
     fn reader(&self) -> &EngineReader<SimDisk> {
@@ -114,7 +116,7 @@ impl MaintenanceHost for Cared {
     }
 
     fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint) {
-        self.store.machine.drives()[self.dir.drive].care = Some((damaged, kept));
+        self.store.machine.drives()[self.dir.drive].maintain = Some((damaged, kept));
     }
 
     async fn wait_for_action(&self, wait: Duration) {

@@ -26,36 +26,41 @@ use vsd_core::{
 };
 
 use crate::{
-    film,
-    invariant::{Copies, astray, groups},
+    file,
+    invariant::{Replicas, displaced, groups},
     machine::Machine,
     world::World,
 };
 
 /// Versions that lose a node while they are written.
-pub(crate) type Weakened = BTreeSet<(AssetId, Version)>;
+pub(crate) type DegradedVersions = BTreeSet<(AssetId, Version)>;
 
 /// Replicas that a node is about to lose.
-struct Loss<'a> {
+struct ReplicaLoss<'a> {
     world: &'a World,
     view: View<'a>,
-    copies: Copies<'a>,
+    copies: Replicas<'a>,
     node: NodeId,
     keys: BTreeSet<ChunkKey>,
 }
 
 /// Whether these replicas of a node may be lost. Returns the versions that lose a node while they are written.
-pub(crate) fn borne(world: &World, node: NodeId, keys: &[ChunkKey]) -> Option<Weakened> {
+pub(crate) fn tolerated_loss(world: &World, node: NodeId, keys: &[ChunkKey]) -> Option<DegradedVersions> {
     let state = world.log.truth().snapshot();
-    let loss =
-        Loss { world, view: state.view(), copies: Copies::of(world), node, keys: keys.iter().copied().collect() };
+    let loss = ReplicaLoss {
+        world,
+        view: state.view(),
+        copies: Replicas::of(world),
+        node,
+        keys: keys.iter().copied().collect(),
+    };
     let assets: BTreeSet<AssetId> = keys.iter().map(|key| key.asset).collect();
-    let mut weakened = Weakened::new();
-    assets.into_iter().all(|asset| loss.is_borne(asset, &mut weakened)).then_some(weakened)
+    let mut degraded = DegradedVersions::new();
+    assets.into_iter().all(|asset| loss.is_tolerated(asset, &mut degraded)).then_some(degraded)
 }
 
 /// Whether the spool of a machine holds the only copy of an upload.
-pub(crate) fn spools(world: &World, machine: &Machine) -> bool {
+pub(crate) fn holds_only_spool(world: &World, machine: &Machine) -> bool {
     let state = world.log.truth().snapshot();
     let view = state.view();
     let is_stored = |phase: &UploadPhase| matches!(phase, UploadPhase::Stored { .. } | UploadPhase::Ended(_));
@@ -63,20 +68,20 @@ pub(crate) fn spools(world: &World, machine: &Machine) -> bool {
     uploads.into_iter().any(|id| !view.upload(id).ok().flatten().is_some_and(|upload| is_stored(&upload.phase)))
 }
 
-impl Loss<'_> {
-    fn is_borne(&self, id: AssetId, weakened: &mut Weakened) -> bool {
+impl ReplicaLoss<'_> {
+    fn is_tolerated(&self, id: AssetId, degraded: &mut DegradedVersions) -> bool {
         let Ok(Some(asset)) = self.view.asset(id) else {
             return self.view.asset_id_state(id) == Ok(AssetIdState::Dead);
         };
         let written = PendingVersion { version: asset.version, scheme: asset.scheme, epoch: asset.placement_epoch };
         match asset.state {
             AssetState::Dead => true,
-            AssetState::Open => self.may_weaken(&asset, written, weakened),
+            AssetState::Open => self.may_degrade(&asset, written, degraded),
             AssetState::Live if !asset.is_finished() => {
-                self.keeps(&asset, 0) && self.may_weaken(&asset, written, weakened)
+                self.keeps(&asset, 0) && self.may_degrade(&asset, written, degraded)
             }
             AssetState::Live => match asset.pending {
-                Some(pending) => self.keeps(&asset, 1) && self.may_weaken(&asset, pending, weakened),
+                Some(pending) => self.keeps(&asset, 1) && self.may_degrade(&asset, pending, degraded),
                 None => self.keeps(&asset, usize::from(!self.is_settled(&asset))),
             },
         }
@@ -88,31 +93,31 @@ impl Loss<'_> {
 
     /// Whether the current version keeps this many members more than it needs.
     fn keeps(&self, asset: &AssetRecord, more: usize) -> bool {
-        let astray = astray(&self.view, asset.id);
+        let displaced = displaced(&self.view, asset.id);
         let keeps = |layout: Layout| {
             groups(&self.view, asset)
                 .iter()
-                .all(|group| self.left(asset.id, group, &layout, &astray) >= group.data_count + more)
+                .all(|group| self.left(asset.id, group, &layout, &displaced) >= group.data_count + more)
         };
         self.view.layout(asset.placement_epoch).ok().flatten().is_some_and(keeps)
     }
 
     /// Whether a version that is being written tolerates the loss, and has not lost another node before.
-    fn may_weaken(&self, asset: &AssetRecord, written: PendingVersion, weakened: &mut Weakened) -> bool {
+    fn may_degrade(&self, asset: &AssetRecord, written: PendingVersion, degraded: &mut DegradedVersions) -> bool {
         let of = (asset.id, written.version);
         let Ok(Some(layout)) = self.view.layout(written.epoch) else { return false };
         let is_named_kept = self.named(asset, written).into_iter().all(|part| {
             let mut groups = part.groups(asset.id, written.scheme);
             groups.all(|group| self.left(asset.id, &group, &layout, &part.misplaced) >= group.data_count)
         });
-        let bears = has_spare(written.scheme, layout.width()) && self.world.oracle.may_weaken(of, self.node);
-        weakened.insert(of);
+        let bears = has_spare(written.scheme, layout.width()) && self.world.oracle.may_degrade(of, self.node);
+        degraded.insert(of);
         is_named_kept && bears
     }
 
     /// The committed parts of a version that is being written.
     fn named(&self, asset: &AssetRecord, written: PendingVersion) -> Vec<Part> {
-        let names = [ORIGINAL_TRACK].into_iter().chain(film::TRACKS);
+        let names = [ORIGINAL_TRACK].into_iter().chain(media_file::TRACKS);
         let ballots = asset.tracks.iter().map(|track| track.ballot).chain([asset.ballot]);
         let ballots: BTreeSet<_> = ballots.collect();
         let of = |(name, ballot): (&str, Ballot)| {
@@ -123,11 +128,11 @@ impl Loss<'_> {
     }
 
     /// The remaining members of a group at their recorded locations.
-    fn left(&self, asset: AssetId, group: &ChunkGroup, layout: &Layout, astray: &[MisplacedReplica]) -> usize {
+    fn left(&self, asset: AssetId, group: &ChunkGroup, layout: &Layout, displaced: &[MisplacedReplica]) -> usize {
         let lost = |node: NodeId, hash: ChunkHash| node == self.node && self.keys.contains(&ChunkKey { hash, asset });
         let has = |node: NodeId, hash: ChunkHash| !lost(node, hash) && self.copies.is_sure(node, asset, hash);
         let is_left = |(place, hash): (NodeId, ChunkHash)| {
-            let rows = astray.iter().filter(|row| (row.location, row.chunk) == (place, hash));
+            let rows = displaced.iter().filter(|row| (row.location, row.chunk) == (place, hash));
             has(place, hash) || rows.filter_map(|row| row.handoff).any(|node| has(node, hash))
         };
         group.replica_locations(layout).filter(|(place, chunk)| is_left((*place, chunk.hash))).count()

@@ -8,11 +8,11 @@ use vsd_core::{
 };
 
 use crate::{
-    case::{Fault, Moment, Strike},
+    case::{Fault, Moment, Trigger},
     harm,
     invariant::avl1,
     machine::{Drive, Machine, Rot, RotKind},
-    net::{End, Weather},
+    net::{Endpoint, NetConditions},
     random::Stream,
     world::World,
 };
@@ -34,29 +34,29 @@ const TORN_CALLS: [usize; 3] = [3, 5, 12];
 
 impl World {
     /// Starts all faults at their times.
-    pub(crate) fn unleash(self: &Arc<Self>) {
-        for (nth, Strike { at, on, fault }) in self.case().faults.clone().into_iter().enumerate() {
+    pub(crate) fn start_faults(self: &Arc<Self>) {
+        for (nth, Trigger { at, on, fault }) in self.case().faults.clone().into_iter().enumerate() {
             let world = Arc::clone(self);
             self.kernel.after(at, move || match on {
-                None => world.strike(fault, &mut Stream::of(world.seed(), &format!("fault {nth}"))),
+                None => world.inject_fault(fault, &mut Stream::of(world.seed(), &format!("fault {nth}"))),
                 Some(moment) => world.wait_for(moment, nth, fault),
             });
         }
     }
 
     /// Something happened on this machine. Starts a fault that waits for it, mostly on the same machine.
-    pub(crate) fn happened(self: &Arc<Self>, moment: Moment, machine: Option<usize>) {
+    pub(crate) fn on_moment(self: &Arc<Self>, moment: Moment, machine: Option<usize>) {
         let Some((nth, fault)) = self.waits_for(moment) else { return };
-        let mut dice = Stream::of(self.seed(), &format!("fault {nth}"));
-        let own = self.there().iter().position(|there| Some(there.at) == machine);
-        let own = own.filter(|_| dice.permille(700));
+        let mut rng = Stream::of(self.seed(), &format!("fault {nth}"));
+        let own = self.active_machines().iter().position(|active_machines| Some(active_machines.at) == machine);
+        let own = own.filter(|_| rng.permille(700));
         let aimed = own.map_or(fault, |number| fault.aimed_at(number as u64));
-        self.later(dice.duration(Duration::ZERO, SOON_MAX), move |world| world.strike(aimed, &mut dice));
+        self.later(rng.duration(Duration::ZERO, SOON_MAX), move |world| world.inject_fault(aimed, &mut rng));
     }
 
     /// The machine that a number selects.
     pub(crate) fn victim(&self, number: u64) -> Option<Arc<Machine>> {
-        let machines = self.there();
+        let machines = self.active_machines();
         let at = usize::try_from(number % machines.len().max(1) as u64).unwrap_or(0);
         machines.get(at).cloned()
     }
@@ -67,15 +67,15 @@ impl World {
     }
 
     #[allow(clippy::too_many_lines, reason = "one arm for each kind of fault")]
-    fn strike(self: &Arc<Self>, fault: Fault, dice: &mut Stream) {
+    fn inject_fault(self: &Arc<Self>, fault: Fault, rng: &mut Stream) {
         // a fault that waits for a writer is recorded when it has found one
         if !matches!(fault, Fault::Crash { .. } | Fault::PowerCut { .. }) {
             self.oracle.struck(fault);
         }
         self.trace.say(|| format!("fault {fault:?}"));
         match fault {
-            Fault::Crash { node, down } => self.crash_some(node, down, false, dice),
-            Fault::PowerCut { node, down } => self.crash_some(node, down, true, dice),
+            Fault::Crash { node, down } => self.crash_machine(node, down, false, rng),
+            Fault::PowerCut { node, down } => self.crash_machine(node, down, true, rng),
             Fault::Freeze { node, frozen } => {
                 let Some(node) = self.victim(node).and_then(|machine| machine.node()) else { return };
                 self.kernel.freeze(node.process());
@@ -88,7 +88,7 @@ impl World {
             }
             Fault::Deaf { from, to, lasts } => {
                 let (Some(from), Some(to)) = (self.victim(from), self.victim(to)) else { return };
-                let (from, to) = (End::Machine(from.at), End::Machine(to.at));
+                let (from, to) = (Endpoint::Machine(from.at), Endpoint::Machine(to.at));
                 if from != to {
                     self.net.cut(from, to);
                     self.later(lasts, move |world| world.net.mend(from, to));
@@ -104,10 +104,10 @@ impl World {
                 set_slow(&machine, Duration::from_millis(by_ms));
                 self.later(lasts, move |_| set_slow(&machine, Duration::ZERO));
             }
-            Fault::Weather { lost_permille, doubled_permille, late_permille, lasts } => {
+            Fault::NetConditions { lost_permille, doubled_permille, late_permille, lasts } => {
                 let usual = self.shape().weather;
-                self.net.set_weather(Weather { lost_permille, doubled_permille, late_permille, ..usual });
-                self.later(lasts, move |world| world.net.set_weather(usual));
+                self.net.set_conditions(NetConditions { lost_permille, doubled_permille, late_permille, ..usual });
+                self.later(lasts, move |world| world.net.set_conditions(usual));
             }
             Fault::LogStall { lasts } => self.log.stall_until(self.kernel.now() + lasts),
             Fault::ApplyStall { node, by_ms, lasts } => {
@@ -115,7 +115,7 @@ impl World {
                 self.stall_apply(machine.at, Some(Duration::from_millis(by_ms)));
                 self.later(lasts, move |world| world.stall_apply(machine.at, None));
             }
-            Fault::LeaderFalls => self.log.set_patience_over(),
+            Fault::LeaderFalls => self.log.expire_election_timeout(),
             Fault::ClockJump { node, days } => {
                 let Some(machine) = self.victim(node) else { return };
                 self.jump_clock(machine.at, days * 86_400_000);
@@ -124,14 +124,14 @@ impl World {
             | Fault::WriteFails { .. }
             | Fault::ReadFails { .. }
             | Fault::DiskFull { .. }
-            | Fault::ReadOnly { .. } => self.strike_disk(fault, dice),
-            Fault::BitRot { node, copy } => self.rot(node, copy, dice),
-            Fault::LoseDisk { node } => self.lose_disk(node, dice),
-            Fault::LoseMachine { node } => self.lose_machine(node, dice),
+            | Fault::ReadOnly { .. } => self.inject_disk_fault(fault, rng),
+            Fault::BitRot { node, copy } => self.rot(node, copy, rng),
+            Fault::LoseDisk { node } => self.lose_disk(node, rng),
+            Fault::LoseMachine { node } => self.lose_machine(node, rng),
         }
     }
 
-    fn strike_disk(self: &Arc<Self>, fault: Fault, dice: &mut Stream) {
+    fn inject_disk_fault(self: &Arc<Self>, fault: Fault, rng: &mut Stream) {
         let (Fault::SyncFails { node, .. }
         | Fault::WriteFails { node, .. }
         | Fault::ReadFails { node, .. }
@@ -143,7 +143,7 @@ impl World {
         let Some(machine) = self.victim(node) else { return };
         let (at, disk) = {
             let drives = machine.drives();
-            let at = dice.below(drives.len());
+            let at = rng.below(drives.len());
             (at, drives[at].disk.clone())
         };
         match fault {
@@ -151,7 +151,7 @@ impl World {
                 disk.with_faults(|faults| faults.sync_fails_after = u32::try_from(after).ok());
             }
             Fault::WriteFails { after, .. } => {
-                let is_punch = dice.permille(400);
+                let is_punch = rng.permille(400);
                 disk.with_faults(|faults| {
                     let fails = if is_punch { &mut faults.punch_fails_after } else { &mut faults.write_fails_after };
                     *fails = u32::try_from(after).ok();
@@ -168,11 +168,11 @@ impl World {
                 });
             }
             Fault::DiskFull { lasts, .. } => {
-                match dice.below(3) {
+                match rng.below(3) {
                     0 => disk.fill_up_to(0),
                     // during a write, for a moment or until the end
-                    1 => disk.with_faults(|faults| faults.enospc_after = Some(dice.below(FULL_WITHIN_BYTES))),
-                    _ => disk.with_faults(|faults| faults.enospc_for_good_after = Some(dice.below(FULL_WITHIN_BYTES))),
+                    1 => disk.with_faults(|faults| faults.enospc_after = Some(rng.below(FULL_WITHIN_BYTES))),
+                    _ => disk.with_faults(|faults| faults.enospc_for_good_after = Some(rng.below(FULL_WITHIN_BYTES))),
                 }
                 self.later(lasts, move |_| {
                     disk.fill_up_to(u64::MAX);
@@ -184,7 +184,7 @@ impl World {
                 // its writer has stopped, and starts again after a restart
                 self.later(lasts, move |world| {
                     disk.set_read_only(false);
-                    if machine.node().and_then(|node| node.store().cloned()).is_some_and(|store| store.refuses()) {
+                    if machine.node().and_then(|node| node.store().cloned()).is_some_and(|store| store.is_read_only()) {
                         world.trace.say(|| format!("m{}/d{at} can be written again", machine.at));
                         world.restart(&machine);
                     }
@@ -195,19 +195,19 @@ impl World {
     }
 
     /// Crashes a process or cuts its power, mostly during a write.
-    fn crash_some(self: &Arc<Self>, node: u64, down: Duration, power: bool, dice: &mut Stream) {
-        let until = if dice.permille(TORN_PERMILLE) { self.kernel.now() + TORN_WAIT } else { Duration::ZERO };
-        let dice = Stream::of(dice.roll(), "crash");
-        self.crash_once_torn(node, until, down, power, dice);
+    fn crash_machine(self: &Arc<Self>, node: u64, down: Duration, power: bool, rng: &mut Stream) {
+        let until = if rng.permille(TORN_PERMILLE) { self.kernel.now() + TORN_WAIT } else { Duration::ZERO };
+        let rng = Stream::of(rng.roll(), "crash");
+        self.crash_once_torn(node, until, down, power, rng);
     }
 
-    fn crash_once_torn(self: &Arc<Self>, node: u64, until: Duration, down: Duration, power: bool, mut dice: Stream) {
+    fn crash_once_torn(self: &Arc<Self>, node: u64, until: Duration, down: Duration, power: bool, mut rng: Stream) {
         let writing: Vec<_> = self.machines().into_iter().filter(|machine| machine.writes()).collect();
         let at = usize::try_from(node % writing.len().max(1) as u64).unwrap_or(0);
         let machine = match writing.get(at).filter(|_| self.kernel.now() <= until) {
             Some(machine) => Some(Arc::clone(machine)),
             None if self.kernel.now() < until => {
-                let again = move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, dice);
+                let again = move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, rng);
                 return self.later(TORN_LOOK, again);
             }
             None => self.victim(node),
@@ -215,19 +215,19 @@ impl World {
         let Some(machine) = machine else { return };
         self.oracle.struck(if power { Fault::PowerCut { node, down } } else { Fault::Crash { node, down } });
         self.trace.say(|| format!("m{} {}", machine.at, if power { "loses power" } else { "crashes" }));
-        self.crash(&machine, power, &mut dice);
+        self.crash(&machine, power, &mut rng);
         self.later(down, move |world| world.start_node(machine.at));
     }
 
     pub(crate) fn restart(self: &Arc<Self>, machine: &Arc<Machine>) {
-        let mut dice = Stream::of(self.seed(), &format!("restart {} {:?}", machine.at, self.kernel.now()));
-        self.crash(machine, false, &mut dice);
+        let mut rng = Stream::of(self.seed(), &format!("restart {} {:?}", machine.at, self.kernel.now()));
+        self.crash(machine, false, &mut rng);
         machine.set_power(true);
         self.start_node(machine.at);
     }
 
     /// Ends the node's process. With `power`, unsynced data may be lost.
-    pub(crate) fn crash(self: &Arc<Self>, machine: &Arc<Machine>, power: bool, dice: &mut Stream) {
+    pub(crate) fn crash(self: &Arc<Self>, machine: &Arc<Machine>, power: bool, rng: &mut Stream) {
         let node = machine.node();
         if let Some(store) = node.as_ref().and_then(|node| node.store()) {
             for dir in &store.dirs {
@@ -235,8 +235,8 @@ impl World {
                 let Some(drive) = drives.iter().find(|drive| drive.dir == Some(dir.id)) else { continue };
                 let disk = drive.disk.clone();
                 drop(drives);
-                let calls = TORN_CALLS[dice.below(TORN_CALLS.len())];
-                if dir.tear(&disk, dice.below(calls)) {
+                let calls = TORN_CALLS[rng.below(TORN_CALLS.len())];
+                if dir.write_partly(&disk, rng.below(calls)) {
                     self.oracle.count(|counts| counts.torn += 1);
                     self.trace.say(|| format!("m{} ends in the middle of a write to {}", machine.at, dir.id));
                 }
@@ -249,7 +249,7 @@ impl World {
         drop(node);
         for drive in machine.drives().iter() {
             if power {
-                drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng(dice.roll()));
+                drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng(rng.roll()));
             } else {
                 drive.disk.with_faults(|faults| faults.killed_after = None);
             }
@@ -257,7 +257,7 @@ impl World {
         if power {
             machine.set_power(false);
             let mut kept = machine.kept();
-            if dice.permille(300) {
+            if rng.permille(300) {
                 kept.replica = kept.flushed.clone();
             }
         }
@@ -265,17 +265,17 @@ impl World {
 
     /// Whether a hardware fault may take these replicas now. If so, it is recorded.
     fn takes(&self, machine: &Machine, keys: &[ChunkKey]) -> bool {
-        let has_rested = self.oracle.harmed().is_none_or(|at| self.kernel.now() >= at + HARM_REST);
+        let has_rested = self.oracle.last_damage().is_none_or(|at| self.kernel.now() >= at + HARM_REST);
         let (true, Some(node)) = (has_rested, machine.id()) else { return false };
-        let weakened = harm::borne(self, node, keys);
-        weakened.map(|weakened| self.oracle.harms(node, weakened)).is_some()
+        let degraded = fault_limits::tolerated_loss(self, node, keys);
+        degraded.map(|degraded| self.oracle.record_degraded(node, degraded)).is_some()
     }
 
     /// Damages a replica: flips a bit on the device or also in the cache, or makes it unreadable.
-    fn rot(self: &Arc<Self>, node: u64, copy: u64, dice: &mut Stream) {
+    fn rot(self: &Arc<Self>, node: u64, copy: u64, rng: &mut Stream) {
         let Some(machine) = self.victim(node) else { return };
         let drives = machine.drives();
-        let at = dice.below(drives.len());
+        let at = rng.below(drives.len());
         let Some(reader) = &drives[at].reader else { return };
         let keys = reader.list(&(0..=u64::MAX), None, usize::MAX);
         let Some(key) = keys.get(usize::try_from(copy % keys.len().max(1) as u64).unwrap_or(0)).copied() else {
@@ -289,9 +289,9 @@ impl World {
         }
         let name = format!("{:08}.vsb", location.superblock);
         let payload = usize::try_from(location.offset).unwrap_or(0) + HEADER_BYTES;
-        let byte = payload + dice.below(location.payload_bytes.max(1) as usize);
-        let bit = u8::try_from(dice.below(8)).unwrap_or(0);
-        let kind = [RotKind::Flipped, RotKind::FlippedBelowCache, RotKind::Unreadable][dice.below(3)];
+        let byte = payload + rng.below(location.payload_bytes.max(1) as usize);
+        let bit = u8::try_from(rng.below(8)).unwrap_or(0);
+        let kind = [RotKind::Flipped, RotKind::FlippedBelowCache, RotKind::Unreadable][rng.below(3)];
         match kind {
             RotKind::Flipped => disk.flip_bit(&name, byte, bit),
             RotKind::FlippedBelowCache => disk.flip_on_platter(&name, byte, bit),
@@ -302,23 +302,23 @@ impl World {
     }
 
     /// A disk fails, and is replaced by an empty one.
-    fn lose_disk(self: &Arc<Self>, node: u64, dice: &mut Stream) {
+    fn lose_disk(self: &Arc<Self>, node: u64, rng: &mut Stream) {
         let Some(machine) = self.victim(node) else { return };
-        let at = dice.below(machine.drives().len());
+        let at = rng.below(machine.drives().len());
         let keys = listed(&machine, Some(at));
         if !self.takes(&machine, &keys) {
             return self.trace.say(|| "is borne by nobody: no disk dies".to_owned());
         }
         self.trace.say(|| format!("m{}/d{at} dies with {} copies", machine.at, keys.len()));
-        self.crash(&machine, true, dice);
+        self.crash(&machine, true, rng);
         self.took(&machine, &keys);
         let drive = self.new_drive();
         machine.drives()[at] = drive;
-        self.later(Duration::from_secs(dice.between(1, 20)), move |world| world.start_node(machine.at));
+        self.later(Duration::from_secs(rng.between(1, 20)), move |world| world.start_node(machine.at));
     }
 
     /// A machine is lost. A new one may replace it later as a new node.
-    fn lose_machine(self: &Arc<Self>, node: u64, dice: &mut Stream) {
+    fn lose_machine(self: &Arc<Self>, node: u64, rng: &mut Stream) {
         let Some(machine) = self.victim(node) else { return };
         let keys = listed(&machine, None);
         let id = machine.id();
@@ -326,11 +326,11 @@ impl World {
         let is_voter = id.is_some_and(|id| voters.contains(&id));
         let left = voters.iter().filter(|voter| Some(**voter) != id && self.machine_of(**voter).is_some()).count();
         let survives = !is_voter || left > voters.len() / 2;
-        if !survives || harm::spools(self, &machine) || !self.takes(&machine, &keys) {
+        if !survives || fault_limits::holds_only_spool(self, &machine) || !self.takes(&machine, &keys) {
             return self.trace.say(|| "is borne by nobody: no machine dies".to_owned());
         }
         self.trace.say(|| format!("m{} dies with {} copies", machine.at, keys.len()));
-        self.crash(&machine, true, dice);
+        self.crash(&machine, true, rng);
         self.took(&machine, &keys);
         let drives = machine.drives().len();
         *machine.drives() = (0..drives).map(|_| self.new_drive()).collect();
@@ -340,7 +340,7 @@ impl World {
             (kept.key, kept.id) = (key, None);
             kept.spool.clear();
         }
-        self.later(Duration::from_secs(dice.between(5, 60)), move |world| world.start_node(machine.at));
+        self.later(Duration::from_secs(rng.between(5, 60)), move |world| world.start_node(machine.at));
     }
 
     fn took(&self, machine: &Machine, keys: &[ChunkKey]) {
@@ -353,7 +353,7 @@ impl World {
         self.forget_strikes();
         self.net.heal();
         self.log.stall_until(Duration::ZERO);
-        for machine in self.there() {
+        for machine in self.active_machines() {
             self.stall_apply(machine.at, None);
             set_slow(&machine, Duration::ZERO);
             let mut is_faulty = false;
@@ -366,7 +366,7 @@ impl World {
             }
             if let Some(node) = machine.node() {
                 self.kernel.thaw(node.process());
-                is_faulty |= node.store().is_some_and(|store| store.refuses());
+                is_faulty |= node.store().is_some_and(|store| store.is_read_only());
             }
             if is_faulty {
                 self.mend(&machine);
@@ -378,25 +378,26 @@ impl World {
     }
 
     /// Cuts the power of all machines at once. Only durable data is left.
-    pub(crate) fn lights_out(self: &Arc<Self>) {
+    pub(crate) fn power_cycle_all(self: &Arc<Self>) {
         self.trace.say(|| "the power goes everywhere".to_owned());
-        let there = self.there();
-        for machine in &there {
-            let mut dice = Stream::of(self.seed(), &format!("lights out {}", machine.at));
-            self.crash(machine, true, &mut dice);
+        let active_machines = self.active_machines();
+        for machine in &active_machines {
+            let mut rng = Stream::of(self.seed(), &format!("lights out {}", machine.at));
+            self.crash(machine, true, &mut rng);
         }
-        there.iter().for_each(|machine| self.start_node(machine.at));
+        active_machines.iter().for_each(|machine| self.start_node(machine.at));
     }
 
     /// Repairs what turns out to be broken after the end of the faults.
-    pub(crate) fn heal_late(self: &Arc<Self>) {
+    pub(crate) fn repair_late(self: &Arc<Self>) {
         self.retire_removed();
-        for machine in self.there() {
+        for machine in self.active_machines() {
             // also machines that were added since, because recovery needs disk space
             machine.drives().iter().for_each(|drive| drive.disk.set_total_bytes(ROOM_BYTES));
-            let refuses = machine.node().is_some_and(|node| node.store().is_some_and(|store| store.refuses()));
+            let is_read_only =
+                machine.node().is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
             let is_blind = machine.drives().iter().any(|drive| !drive.hidden.is_empty());
-            if refuses || is_blind || machine.drives().iter().any(|drive| self.is_faulty(drive)) {
+            if is_read_only || is_blind || machine.drives().iter().any(|drive| self.is_faulty(drive)) {
                 self.mend(&machine);
             }
         }
@@ -405,12 +406,12 @@ impl World {
     /// Shuts removed nodes down once they do not vote any more.
     pub(crate) fn retire_removed(self: &Arc<Self>) {
         let state = self.log.truth().snapshot();
-        for machine in self.there() {
+        for machine in self.active_machines() {
             let record = machine.id().and_then(|id| state.view().node(id).ok().flatten());
             let votes = machine.id().is_some_and(|id| self.log.voters().contains(&id));
             if !votes && record.is_some_and(|record| record.removed) {
-                let mut dice = Stream::of(self.seed(), "retired");
-                self.crash(&machine, false, &mut dice);
+                let mut rng = Stream::of(self.seed(), "retired");
+                self.crash(&machine, false, &mut rng);
                 machine.retire();
             }
         }
@@ -425,11 +426,11 @@ impl World {
 
     /// `vsd fsck --deep --fix` on a stopped node.
     fn mend(self: &Arc<Self>, machine: &Arc<Machine>) {
-        let mut dice = Stream::of(self.seed(), &format!("mend {}", machine.at));
-        self.crash(machine, false, &mut dice);
+        let mut rng = Stream::of(self.seed(), &format!("mend {}", machine.at));
+        self.crash(machine, false, &mut rng);
         for drive in machine.drives().iter_mut() {
             let Some(dir) = drive.dir else { continue };
-            let config = EngineConfig { failed_fsync: self.is_faulty(drive), ..EngineConfig::new(dir, dice.bytes()) };
+            let config = EngineConfig { failed_fsync: self.is_faulty(drive), ..EngineConfig::new(dir, rng.bytes()) };
             let mended = fix(drive.disk.clone(), &config);
             self.trace.say(|| format!("m{} {dir} is mended: {}", machine.at, mended.is_ok()));
             drive.mended = mended.is_ok();

@@ -18,21 +18,21 @@ use vsd_core::{
 
 use crate::{machine::Machine, world::World};
 
-pub struct Copies<'a> {
+pub struct Replicas<'a> {
     world: &'a World,
     machines: Vec<Arc<Machine>>,
 }
 
-impl std::fmt::Debug for Copies<'_> {
+impl std::fmt::Debug for Replicas<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Copies").field("machines", &self.machines.len()).finish_non_exhaustive()
     }
 }
 
-impl<'a> Copies<'a> {
+impl<'a> Replicas<'a> {
     #[must_use]
     pub fn of(world: &'a World) -> Self {
-        Self { world, machines: world.there() }
+        Self { world, machines: world.active_machines() }
     }
 
     fn machine(&self, node: NodeId) -> Option<&Arc<Machine>> {
@@ -58,14 +58,14 @@ impl<'a> Copies<'a> {
     pub fn is_excused(&self, view: &View<'_>, node: NodeId, asset: AssetId, chunk: ChunkHash) -> bool {
         let key = ChunkKey { hash: chunk, asset };
         let said = self.world.oracle.said(node, key);
-        let is_since = |harmed: Option<Duration>, said| harmed.is_some_and(|harmed| harmed >= said);
-        let harmed = |machine: &Arc<Machine>| {
+        let is_since = |last_damage: Option<Duration>, said| last_damage.is_some_and(|last_damage| last_damage >= said);
+        let last_damage = |machine: &Arc<Machine>| {
             is_since(self.world.oracle.taken(node, key), said.listed)
                 || is_since(machine.hidden_at(&key), said.listed)
                 || is_since(machine.rotted_at(&key), said.verified)
         };
         // its machine is gone
-        let by_hardware = self.machine(node).is_none_or(harmed);
+        let by_hardware = self.machine(node).is_none_or(last_damage);
         by_hardware || view.node(node).ok().flatten().is_none_or(|node| node.removed)
     }
 
@@ -93,7 +93,7 @@ pub(crate) fn groups(view: &View<'_>, asset: &AssetRecord) -> Vec<ChunkGroup> {
 }
 
 /// The misplaced and missing replicas of an asset.
-pub(crate) fn astray(view: &View<'_>, asset: AssetId) -> Vec<vs_core::manifest::MisplacedReplica> {
+pub(crate) fn displaced(view: &View<'_>, asset: AssetId) -> Vec<vs_core::manifest::MisplacedReplica> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
         let page = view.misplaced_replicas(asset, after.as_ref(), vs_core::limit::PAGE_ITEMS_MAX).unwrap_or_default();

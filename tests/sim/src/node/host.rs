@@ -18,11 +18,11 @@ use vsd_core::{
     },
 };
 
-use super::{Leads, Node};
+use super::{KnownLeader, Node};
 use crate::{
     kernel::{Kernel, lock},
     message::{NotProposed, Refused, Reply, Request},
-    net::End,
+    net::Endpoint,
     replica::Snapshot,
 };
 
@@ -44,11 +44,11 @@ fn no_quorum() -> Unavailable {
 }
 
 impl Node {
-    async fn await_leader(&self, until: Duration) -> Leads {
+    async fn await_leader(&self, until: Duration) -> KnownLeader {
         loop {
-            match self.leads() {
-                Leads::Nobody if self.kernel().now() < until => self.kernel().sleep(LOOK).await,
-                leads => return leads,
+            match self.known_leader() {
+                KnownLeader::Nobody if self.kernel().now() < until => self.kernel().sleep(LOOK).await,
+                known_leader => return known_leader,
             }
         }
     }
@@ -64,9 +64,9 @@ impl Node {
         let (until, leaderless_until) = (now + PROPOSE_TIMEOUT, now + LEADERLESS_MAX);
         loop {
             let attempt = match self.await_leader(leaderless_until).await {
-                Leads::Me(_) => self.propose_here(client, command.clone()).await,
-                Leads::Other(leader) => self.forward(leader, client, command.clone(), until).await,
-                Leads::Nobody => return Err(no_quorum()),
+                KnownLeader::Me(_) => self.propose_here(client, command.clone()).await,
+                KnownLeader::Other(leader) => self.forward(leader, client, command.clone(), until).await,
+                KnownLeader::Nobody => return Err(no_quorum()),
             };
             match attempt {
                 Ok(response) => return Ok(response),
@@ -89,7 +89,7 @@ impl Node {
         let within = until.saturating_sub(self.kernel().now());
         let asked = self.world.call(self.end(), machine, Request::Propose { client, command }, within);
         let deposed = async {
-            while self.leads() == Leads::Other(leader) {
+            while self.known_leader() == KnownLeader::Other(leader) {
                 self.kernel().sleep(LOOK * 5).await;
             }
         };
@@ -100,8 +100,8 @@ impl Node {
         }
     }
 
-    pub(super) fn end(&self) -> End {
-        End::Machine(self.machine.at)
+    pub(super) fn end(&self) -> Endpoint {
+        Endpoint::Machine(self.machine.at)
     }
 
     /// The state for a linearizable read, and its index.
@@ -110,9 +110,9 @@ impl Node {
         let (until, leaderless_until) = (now + READ_TIMEOUT, now + LEADERLESS_MAX);
         loop {
             let index = match self.await_leader(leaderless_until).await {
-                Leads::Me(_) => self.own_index(),
-                Leads::Other(leader) => self.ask_index(leader, until).await,
-                Leads::Nobody => return Err(no_quorum()),
+                KnownLeader::Me(_) => self.own_index(),
+                KnownLeader::Other(leader) => self.ask_index(leader, until).await,
+                KnownLeader::Nobody => return Err(no_quorum()),
             };
             let now = self.kernel().now();
             if let Some(index) = index {
@@ -197,11 +197,11 @@ impl NodeHost for Node {
     }
 
     fn cluster_view(&self) -> Arc<ClusterView> {
-        self.current_picture()
+        self.current_view()
     }
 
     fn leader_term(&self) -> Option<LeaderTerm> {
-        if let Leads::Me(term) = self.leads() { Some(term) } else { None }
+        if let KnownLeader::Me(term) = self.known_leader() { Some(term) } else { None }
     }
 
     fn incarnation(&self) -> u64 {

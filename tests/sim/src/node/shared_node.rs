@@ -21,9 +21,9 @@ use super::Node;
 use crate::replica::Snapshot;
 
 #[derive(Clone, Debug)]
-pub(super) struct Hand(pub(super) Arc<Node>);
+pub(super) struct SharedNode(pub(super) Arc<Node>);
 
-impl ChunkSource for Hand {
+impl ChunkSource for SharedNode {
     async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
         self.0.get(node, asset, chunk).await
     }
@@ -37,7 +37,7 @@ impl ChunkSource for Hand {
     }
 }
 
-impl NodeHost for Hand {
+impl NodeHost for SharedNode {
     type State = Snapshot;
 
     fn node_id(&self) -> NodeId {

@@ -10,33 +10,38 @@ use vsd_core::{
     meta::table::{LeaderTerm, NodeRecord},
 };
 
-use super::{Leads, Node, SILENCE_MAX, millis};
+use super::{KnownLeader, Node, SILENCE_MAX, millis};
 use crate::{
     kernel::lock,
     message::{Reply, Request},
-    net::End,
+    net::Endpoint,
 };
 
 /// The interval of heartbeats, and their timeout.
-const BEAT: Duration = Duration::from_millis(450);
-const BEAT_TIMEOUT: Duration = Duration::from_secs(1);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(450);
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Entries that are applied at once.
 const APPLIED_MAX: u64 = 64;
 
 impl Node {
     #[must_use]
-    pub fn leads(&self) -> Leads {
+    pub fn known_leader(&self) -> KnownLeader {
         let now = self.kernel().now();
-        let standing = self.standing();
-        if standing.term.node != self.id {
-            let is_heard = standing.heard.is_some_and(|at| now.saturating_sub(at) <= SILENCE_MAX);
-            return if is_heard { Leads::Other(standing.term.node) } else { Leads::Nobody };
+        let leadership = self.leadership();
+        if leadership.term.node != self.id {
+            let is_heard = leadership.heard.is_some_and(|at| now.saturating_sub(at) <= SILENCE_MAX);
+            return if is_heard { KnownLeader::Other(leadership.term.node) } else { KnownLeader::Nobody };
         }
         let voters = self.world.log.voters();
         let answers = |voter: &&NodeId| {
-            **voter == self.id || standing.answered.get(voter).is_some_and(|at| now.saturating_sub(*at) <= SILENCE_MAX)
+            **voter == self.id
+                || leadership.answered.get(voter).is_some_and(|at| now.saturating_sub(*at) <= SILENCE_MAX)
         };
-        if voters.iter().filter(answers).count() > voters.len() / 2 { Leads::Me(standing.term) } else { Leads::Nobody }
+        if voters.iter().filter(answers).count() > voters.len() / 2 {
+            KnownLeader::Me(leadership.term)
+        } else {
+            KnownLeader::Nobody
+        }
     }
 
     /// A majority has elected this node.
@@ -44,14 +49,14 @@ impl Node {
         let now = self.kernel().now();
         let voters = self.world.log.voters();
         {
-            let mut standing = self.standing();
-            standing.term = term;
+            let mut leadership = self.leadership();
+            leadership.term = term;
             // they have just voted for it
-            standing.answered = voters.into_iter().map(|voter| (voter, now)).collect();
+            leadership.answered = voters.into_iter().map(|voter| (voter, now)).collect();
         }
         *lock(&self.health) = FailureDetector::new(millis(now));
-        let told = lock(&self.picture).clone();
-        *lock(&self.reports) = told.nodes.iter().map(|node| (node.id, (0, *node))).collect();
+        let reported = lock(&self.cluster).clone();
+        *lock(&self.reports) = reported.nodes.iter().map(|node| (node.id, (0, *node))).collect();
         self.committed.change(|committed| *committed = self.world.log.committed().max(*committed));
         let node = Arc::clone(self);
         self.world.begin(self.process, async move { node.keep_leading(term).await });
@@ -67,27 +72,27 @@ impl Node {
         self.apply_to(committed);
     }
 
-    pub(crate) fn beat_now(&self) {
-        self.beat.change(|beats| *beats += 1);
+    pub(crate) fn heartbeat_now(&self) {
+        self.heartbeat.change(|beats| *beats += 1);
     }
 
     /// Whether this node is the leader of this term, as far as it knows.
-    pub(super) fn reigns(&self, term: LeaderTerm) -> bool {
-        self.standing().term == term
+    pub(super) fn is_leading(&self, term: LeaderTerm) -> bool {
+        self.leadership().term == term
     }
 
     async fn keep_leading(self: Arc<Self>, term: LeaderTerm) {
         let (mut others, mut looked) = (Vec::new(), None);
-        while self.reigns(term) {
+        while self.is_leading(term) {
             self.look_at_itself();
             let now = self.kernel().now();
             // not for every entry
-            if looked.is_none_or(|looked| now >= looked + BEAT) {
+            if looked.is_none_or(|looked| now >= looked + HEARTBEAT_INTERVAL) {
                 looked = Some(now);
                 self.draw_as_leader();
                 others = self.others();
             }
-            let beats = self.beat.get();
+            let beats = self.heartbeat.get();
             let committed = self.world.log.committed();
             // while it leads, it has everything that a majority has
             if self.world.confirms(self.id, term.term) {
@@ -95,11 +100,11 @@ impl Node {
             }
             for (other, machine) in others.clone() {
                 let node = Arc::clone(&self);
-                self.world.begin(self.process, async move { node.beat(term, other, machine).await });
+                self.world.begin(self.process, async move { node.heartbeat(term, other, machine).await });
             }
-            let until = self.kernel().sleep(BEAT);
-            let hurry = self.beat.wait_for(move |now| *now != beats);
-            if let Either::Left(_) = select(pin!(hurry), pin!(until)).await {
+            let until = self.kernel().sleep(HEARTBEAT_INTERVAL);
+            let announce_commit = self.heartbeat.wait_for(move |now| *now != beats);
+            if let Either::Left(_) = select(pin!(announce_commit), pin!(until)).await {
                 // announces several entries together
                 self.kernel().sleep(Duration::from_millis(2)).await;
             }
@@ -115,42 +120,42 @@ impl Node {
         others.filter_map(|node| Some((node.id, crate::machine::machine_at(&node.spec.addr)?))).collect()
     }
 
-    async fn beat(self: Arc<Self>, term: LeaderTerm, other: NodeId, machine: usize) {
-        let picture = lock(&self.picture).clone();
-        let beat = Request::Beat { term, commit: self.committed.get(), picture };
-        let answer = self.world.call(End::Machine(self.machine.at), machine, beat, BEAT_TIMEOUT).await;
-        let Ok(Reply::Beat { term: theirs, applied, own }) = answer else { return };
+    async fn heartbeat(self: Arc<Self>, term: LeaderTerm, other: NodeId, machine: usize) {
+        let cluster = lock(&self.cluster).clone();
+        let heartbeat = Request::Heartbeat { term, commit: self.committed.get(), cluster };
+        let answer = self.world.call(Endpoint::Machine(self.machine.at), machine, heartbeat, HEARTBEAT_TIMEOUT).await;
+        let Ok(Reply::Heartbeat { term: theirs, applied, own }) = answer else { return };
         if own.id != other {
             return;
         }
         let now = self.kernel().now();
-        let mut standing = self.standing();
-        if theirs > standing.term {
-            standing.term = theirs;
-            standing.heard = None;
-            drop(standing);
+        let mut leadership = self.leadership();
+        if theirs > leadership.term {
+            leadership.term = theirs;
+            leadership.heard = None;
+            drop(leadership);
             self.say(|| format!("is deposed by {theirs}"));
-        } else if standing.term == term {
-            standing.answered.insert(other, now);
-            drop(standing);
+        } else if leadership.term == term {
+            leadership.answered.insert(other, now);
+            drop(leadership);
             lock(&self.health).record_heartbeat(other, millis(now));
             lock(&self.reports).insert(other, (applied, own));
         }
     }
 
     /// A heartbeat of the leader arrived.
-    pub(super) fn hear_leader(&self, term: LeaderTerm, commit: u64, picture: Arc<ClusterView>) -> Reply {
+    pub(super) fn on_heartbeat(&self, term: LeaderTerm, commit: u64, cluster: Arc<ClusterView>) -> Reply {
         let known = {
-            let mut standing = self.standing();
-            if term >= standing.term {
-                standing.term = term;
-                standing.heard = Some(self.kernel().now());
+            let mut leadership = self.leadership();
+            if term >= leadership.term {
+                leadership.term = term;
+                leadership.heard = Some(self.kernel().now());
                 self.committed.change(|known| *known = commit.max(*known));
-                *lock(&self.picture) = picture;
+                *lock(&self.cluster) = cluster;
             }
-            standing.term
+            leadership.term
         };
-        Reply::Beat { term: known, applied: self.applied(), own: self.own_picture() }
+        Reply::Heartbeat { term: known, applied: self.applied(), own: self.own_report() }
     }
 
     /// Applies committed entries at its own speed.
@@ -159,7 +164,7 @@ impl Node {
             let applied = self.applied();
             self.committed.wait_for(|committed| *committed > applied).await;
             let pace = self.world.shape().apply_pace;
-            let wait = lock(&self.dice).duration(Duration::ZERO, pace);
+            let wait = lock(&self.rng).duration(Duration::ZERO, pace);
             let stall = self.world.apply_stall(self.machine.at);
             self.kernel().sleep(wait + stall).await;
             let committed = self.committed.get();
@@ -204,7 +209,7 @@ impl Node {
     }
 
     /// The applied index that each node reported.
-    pub(super) fn far(&self) -> BTreeMap<NodeId, u64> {
+    pub(super) fn applied_indexes(&self) -> BTreeMap<NodeId, u64> {
         lock(&self.reports).iter().map(|(node, (applied, _))| (*node, *applied)).collect()
     }
 
@@ -218,7 +223,7 @@ impl Node {
         let nodes = records.into_iter().map(|record| {
             let id = record.id;
             let (own, shown, heard_ms) = if id == self.id {
-                (self.own_picture(), NodeState::Up, Some(0))
+                (self.own_report(), NodeState::Up, Some(0))
             } else {
                 let own = reports.get(&id).map_or(ClusterNode::unknown(id), |(_, own)| *own);
                 (own, health.state(id, now_ms), health.since_heartbeat_ms(id, now_ms))
@@ -231,12 +236,12 @@ impl Node {
             }
         });
         let epoch = view.current_epoch().ok().flatten().unwrap_or_default();
-        let picture = ClusterView { leader: Some(self.id), epoch, nodes: nodes.collect() };
-        *lock(&self.picture) = Arc::new(picture);
+        let cluster = ClusterView { leader: Some(self.id), epoch, nodes: nodes.collect() };
+        *lock(&self.cluster) = Arc::new(cluster);
     }
 
     /// This node's own report.
-    pub(super) fn own_picture(&self) -> ClusterNode {
+    pub(super) fn own_report(&self) -> ClusterNode {
         let store = self.store();
         let (used, total) = store.map_or((0, 0), |store| store.space());
         ClusterNode {
@@ -246,28 +251,28 @@ impl Node {
             disk_total_bytes: total,
             disk_available_bytes: store.and_then(|store| store.room_bytes()),
             damaged: store.map_or(0, |store| store.damaged()),
-            dirs_generation: store.map_or(0, |store| store.mark()),
+            dirs_generation: store.map_or(0, |store| store.read_only_marker()),
             heartbeat_age_ms: None,
         }
     }
 
     /// The cluster as this node knows it: the leader's last report, and its own state.
-    pub(super) fn current_picture(&self) -> Arc<ClusterView> {
-        let told = lock(&self.picture).clone();
-        let (leader, is_told) = match self.leads() {
-            Leads::Me(_) => return told,
-            Leads::Other(leader) => (Some(leader), true),
-            Leads::Nobody => (None, false),
+    pub(super) fn current_view(&self) -> Arc<ClusterView> {
+        let reported = lock(&self.cluster).clone();
+        let (leader, is_told) = match self.known_leader() {
+            KnownLeader::Me(_) => return reported,
+            KnownLeader::Other(leader) => (Some(leader), true),
+            KnownLeader::Nobody => (None, false),
         };
-        let mut picture = ClusterView::clone(&told);
-        picture.leader = leader;
-        for node in &mut picture.nodes {
+        let mut cluster = ClusterView::clone(&reported);
+        cluster.leader = leader;
+        for node in &mut cluster.nodes {
             if node.id == self.id {
-                *node = ClusterNode { state: node.state.seen_by_itself(), ..self.own_picture() };
+                *node = ClusterNode { state: node.state.seen_by_itself(), ..self.own_report() };
             } else if !is_told {
                 node.state = node.state.without_reports();
             }
         }
-        Arc::new(picture)
+        Arc::new(cluster)
     }
 }

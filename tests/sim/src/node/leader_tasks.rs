@@ -15,7 +15,7 @@ use vsd_core::{
     repair::Repairer,
 };
 
-use super::{Node, hand::Hand, millis};
+use super::{Node, millis, shared_node::SharedNode};
 use crate::kernel::lock;
 
 /// The interval of ticks while something waits for one, and otherwise.
@@ -34,7 +34,7 @@ impl Node {
         let clock = self.snapshot().view().clock().unwrap_or_default();
         let counted_ms = if clock.term == term { clock.elapsed_ms } else { 0 };
         let since = self.kernel().now();
-        while self.reigns(term) {
+        while self.is_leading(term) {
             let elapsed_ms = counted_ms + millis(self.kernel().now().saturating_sub(since));
             if self.propose(Command::Tick { term, elapsed_ms }).await.is_ok() {
                 self.housekeep().await;
@@ -51,7 +51,7 @@ impl Node {
         let node = Arc::clone(&self);
         self.world.begin(self.process, async move {
             node.kernel().sleep(TICK).await;
-            if node.reigns(term) {
+            if node.is_leading(term) {
                 Box::pin(Arc::clone(&node).keep_time(term)).await;
             }
         });
@@ -71,7 +71,7 @@ impl Node {
 
     pub(super) async fn look_after_cluster(self: Arc<Self>, term: LeaderTerm) {
         let mut steward = LayoutPlanner::default();
-        while self.reigns(term) {
+        while self.is_leading(term) {
             self.kernel().sleep(LOOK).await;
             if self.leader_term() != Some(term) {
                 steward = LayoutPlanner::default();
@@ -86,14 +86,14 @@ impl Node {
 
     async fn look_after_layout(&self, steward: &mut LayoutPlanner) {
         let state = self.snapshot();
-        let picture = self.cluster_view();
+        let cluster = self.cluster_view();
         let seen = |node: NodeId| {
             let (liveness, down_ms) = self.liveness(node);
-            let told = picture.node(node).filter(|told| told.disk_total_bytes > 0);
-            let usage = told.map(|told| DiskUsage {
-                used_bytes: told.disk_used_bytes,
-                total_bytes: told.disk_total_bytes,
-                reported_available_bytes: told.disk_available_bytes,
+            let reported = cluster.node(node).filter(|reported| reported.disk_total_bytes > 0);
+            let usage = reported.map(|reported| DiskUsage {
+                used_bytes: reported.disk_used_bytes,
+                total_bytes: reported.disk_total_bytes,
+                reported_available_bytes: reported.disk_available_bytes,
             });
             NodeObservation { liveness, down_ms, has_reported: self.hears(node), usage }
         };
@@ -129,21 +129,21 @@ impl Node {
     fn members(&self) -> Result<Vec<ClusterMember>, TableError> {
         let state = self.snapshot();
         let voters = self.world.log.voters();
-        let far = self.far();
+        let applied = self.applied();
         let committed = self.committed.get();
         let records = state.view().nodes(None, PAGE_ITEMS_MAX)?;
         let known: BTreeSet<NodeId> = records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);
-            let wanted = record.is_some_and(|record| record.has_role(Role::Metadata));
+            let has_role = record.is_some_and(|record| record.has_role(Role::Metadata));
             let (liveness, down_ms) = self.liveness(node);
-            let applied = far.get(&node).copied().unwrap_or(0);
+            let applied = applied.get(&node).copied().unwrap_or(0);
             let voter = voters.contains(&node);
             ClusterMember {
                 node,
                 is_voter: voter,
-                is_learner: wanted && !voter,
-                is_eligible: wanted,
+                is_learner: has_role && !voter,
+                is_eligible: has_role,
                 is_up: liveness == NodeState::Up && self.hears(node),
                 down_ms,
                 is_caught_up: node == self.id || applied + LAG_MAX >= committed,
@@ -154,7 +154,7 @@ impl Node {
 
     /// Repairs, moves and migrations run on every node, and work where it leads.
     pub(super) fn begin_background(self: &Arc<Self>) {
-        let repairer = Repairer::new(Hand(Arc::clone(self)));
+        let repairer = Repairer::new(SharedNode(Arc::clone(self)));
         self.world.begin(self.process, async move { repairer.run().await });
     }
 }

@@ -44,7 +44,7 @@ impl Node {
                 }
                 GcStep::Delete { keys, decided_at_index: decided_at } => {
                     let Some(store) = self.store() else { continue };
-                    store.hesitate().await;
+                    store.random_pause().await;
                     for (key, swept) in store.drop_unwanted(&keys, decided_at).await {
                         self.say(|| format!("sweeps {} {} by {decided_at}: {swept:?}", key.asset, key.hash.short()));
                     }

@@ -37,7 +37,7 @@ const HIDDEN_MS: u32 = 4_000;
 const CUT_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Film {
+pub struct MediaFile {
     /// The seed of the case, so that its videos differ from those of other cases.
     seed: u64,
     number: u64,
@@ -45,7 +45,7 @@ pub struct Film {
 
 /// Unusual properties of a video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Oddity {
+enum Defect {
     None,
     /// The picture starts between two keyframes.
     StartsInside,
@@ -54,10 +54,10 @@ enum Oddity {
     /// An edit list hides the start of its sound.
     HidesStart,
     /// Nothing in the file is playable.
-    NoFilm,
+    Unplayable,
 }
 
-impl Film {
+impl MediaFile {
     #[must_use]
     pub fn new(seed: u64, number: u64) -> Self {
         Self { seed, number }
@@ -78,13 +78,13 @@ impl Film {
     /// The uploaded file.
     #[must_use]
     pub fn original(self) -> Bytes {
-        let mut dice = self.stream("original");
+        let mut rng = self.stream("original");
         let mut bytes = [self.seed.to_le_bytes(), self.number.to_le_bytes()].concat();
-        let count = dice.between(1, 8);
+        let count = rng.between(1, 8);
         for _ in 0..count {
-            bytes.extend(filled(&mut dice, 3_500));
+            bytes.extend(filled(&mut rng, 3_500));
         }
-        if dice.permille(SAME_PERMILLE) {
+        if rng.permille(SAME_PERMILLE) {
             bytes.resize(bytes.len() + SAME_CHUNKS * self.chunk_bytes_max(), 0);
         }
         bytes.into()
@@ -92,28 +92,28 @@ impl Film {
 
     #[must_use]
     pub fn chunk_bytes_max(self) -> usize {
-        let mut dice = self.stream("chunks");
-        if self.is_long() { LONG_CHUNK_BYTES_MAX } else { CHUNK_BYTES_MAX[dice.below(CHUNK_BYTES_MAX.len())] }
+        let mut rng = self.stream("chunks");
+        if self.is_long() { LONG_CHUNK_BYTES_MAX } else { CHUNK_BYTES_MAX[rng.below(CHUNK_BYTES_MAX.len())] }
     }
 
     fn is_long(self) -> bool {
         self.stream("length").permille(LONG_PERMILLE)
     }
 
-    fn oddity(self) -> Oddity {
+    fn defect(self) -> Defect {
         match self.stream("oddity").between(0, 99) {
-            0..=49 if self.is_long() => Oddity::EndsInside,
-            0..=4 => Oddity::StartsInside,
-            5..=14 => Oddity::HidesStart,
-            15 => Oddity::NoFilm,
-            _ => Oddity::None,
+            0..=49 if self.is_long() => Defect::EndsInside,
+            0..=4 => Defect::StartsInside,
+            5..=14 => Defect::HidesStart,
+            15 => Defect::Unplayable,
+            _ => Defect::None,
         }
     }
 
     /// Whether the start of its picture can be copied, but not all of it.
     #[must_use]
     pub fn ends_inside(self) -> bool {
-        self.oddity() == Oddity::EndsInside
+        self.defect() == Defect::EndsInside
     }
 
     fn segments(self) -> u64 {
@@ -124,11 +124,11 @@ impl Film {
     #[must_use]
     pub fn probe(self) -> String {
         let mut streams = vec![r#"{"index":0,"codec_type":"data","codec_name":"bin_data"}"#.to_owned()];
-        let picture = r#""codec_type":"video","codec_name":"h264","width":64,"height":36,"pix_fmt":"yuv420p""#;
+        let cluster = r#""codec_type":"video","codec_name":"h264","width":64,"height":36,"pix_fmt":"yuv420p""#;
         let sound = r#""codec_type":"audio","codec_name":"aac","sample_rate":"48000","channels":2"#;
         for track in self.tracks() {
             let of = match track {
-                VIDEO => picture,
+                VIDEO => cluster,
                 SOUND => sound,
                 _ => r#""codec_type":"subtitle","codec_name":"subrip""#,
             };
@@ -140,25 +140,25 @@ impl Film {
 
     #[must_use]
     pub fn tracks(self) -> Vec<&'static str> {
-        let mut dice = self.stream("tracks");
-        let has = [true, dice.permille(300) || self.oddity() == Oddity::HidesStart, dice.permille(100)];
-        let named = TRACKS.into_iter().zip(has).filter(|(_, has)| *has && self.oddity() != Oddity::NoFilm);
+        let mut rng = self.stream("tracks");
+        let has = [true, rng.permille(300) || self.defect() == Defect::HidesStart, rng.permille(100)];
+        let named = TRACKS.into_iter().zip(has).filter(|(_, has)| *has && self.defect() != Defect::Unplayable);
         named.map(|(track, _)| track).collect()
     }
 
     /// How long ffmpeg takes between outputs, which depends on whether it copies or transcodes.
     #[must_use]
     pub fn cutting(self) -> Duration {
-        let mut dice = self.stream("cutting");
-        let most = if dice.permille(500) { CUT_MAX } else { CUT_MAX / 100 };
-        dice.duration(Duration::ZERO, most)
+        let mut rng = self.stream("cutting");
+        let most = if rng.permille(500) { CUT_MAX } else { CUT_MAX / 100 };
+        rng.duration(Duration::ZERO, most)
     }
 
     /// ffmpeg's output when it converts a track in this mode.
     #[must_use]
     pub fn output(self, plan: &TrackPlan) -> Vec<u8> {
-        let is_odd = match (self.oddity(), plan.track.kind) {
-            (Oddity::StartsInside | Oddity::EndsInside, TrackKind::Video) | (Oddity::HidesStart, TrackKind::Audio) => {
+        let is_odd = match (self.defect(), plan.track.kind) {
+            (Defect::StartsInside | Defect::EndsInside, TrackKind::Video) | (Defect::HidesStart, TrackKind::Audio) => {
                 plan.mode == ConversionMode::Copy
             }
             _ => false,
@@ -167,16 +167,16 @@ impl Film {
     }
 
     fn made(self, track: &str, is_odd: bool) -> Vec<u8> {
-        let mut dice = self.stream(track);
+        let mut rng = self.stream(track);
         if track == TEXT {
-            return filled(&mut dice, MEDIA_BYTES_MAX);
+            return filled(&mut rng, MEDIA_BYTES_MAX);
         }
         let is_sound = track == SOUND;
         let mut bytes = mp4::init(0, if is_odd && is_sound { HIDDEN_MS } else { 0 });
         for half in 0..2 * u32::try_from(self.segments()).unwrap_or(1) {
             let most = if is_sound { MEDIA_BYTES_MAX / 10 } else { MEDIA_BYTES_MAX };
-            let mut media = filled(&mut dice, most);
-            if dice.permille(SAME_PERMILLE) {
+            let mut media = filled(&mut rng, most);
+            if rng.permille(SAME_PERMILLE) {
                 media.resize(media.len() + SAME_CHUNKS * self.chunk_bytes_max(), 7);
             }
             let has_keyframes = !is_odd || (self.is_long() && half < LAST_KEYFRAME);
@@ -196,8 +196,8 @@ impl Film {
     }
 }
 
-fn filled(dice: &mut Stream, most: u64) -> Vec<u8> {
-    let mut bytes = vec![0; usize::try_from(dice.between(16, most)).unwrap_or(16)];
-    dice.fill(&mut bytes);
+fn filled(rng: &mut Stream, most: u64) -> Vec<u8> {
+    let mut bytes = vec![0; usize::try_from(rng.between(16, most)).unwrap_or(16)];
+    rng.fill(&mut bytes);
     bytes
 }
