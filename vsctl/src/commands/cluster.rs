@@ -8,7 +8,6 @@ use std::{
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use serde::Serialize;
 use vs_client::connect::{Client, follow::watch_cluster};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -23,7 +22,7 @@ use crate::{
     output::{
         self,
         human::timestamp,
-        schema::{Schema, keys},
+        schema::{Schema, keys, row},
         style::{CLEAR, Style},
     },
     tables::{
@@ -143,7 +142,7 @@ async fn show(app: &App) -> anyhow::Result<Exit> {
     let answer = app.status().await?;
     app.print_staleness(answer.age_ms);
     let state = answer.cluster.unwrap_or_default();
-    output::item(&app.style, &CLUSTER, &ClusterRow::from(&state), |_, style| render_text(&state, style))?;
+    output::item(&app.style, &CLUSTER, &ClusterRow::new(&state), |_, style| render_text(&state, style))?;
     Ok(Exit::Ok)
 }
 
@@ -195,7 +194,7 @@ async fn watch(app: &App) -> anyhow::Result<Exit> {
                 let headers = app.style.headers && !has_state;
                 has_state = true;
                 let style = Style { headers, ..app.style.clone() };
-                output::item(&style, &CLUSTER_WATCH, &WatchRow::from(&state), |_, _| String::new())
+                output::item(&style, &CLUSTER_WATCH, &WatchRow::new(&state), |_, _| String::new())
             }
         };
         match written {
@@ -210,37 +209,24 @@ async fn watch(app: &App) -> anyhow::Result<Exit> {
     result.map(|()| Exit::Ok)
 }
 
-/// A state of the cluster while it is watched.
-#[derive(Debug, Default, Serialize)]
-struct WatchRow {
-    #[serde(flatten)]
-    cluster: ClusterRow,
-    at: Option<String>,
-    age_ms: Option<u64>,
-    elections: u64,
-    last_election_ms: Option<u64>,
-    epoch: u64,
-    nodes: Vec<NodeStateRow>,
+row! {
+    /// A state of the cluster while it is watched.
+    struct WatchRow(state: &v1::ClusterState) {
+        #[serde(flatten)]
+        cluster: ClusterRow = ClusterRow::new(state),
+        at: Option<String> = timestamp(state.at_ms),
+        age_ms: Option<u64> = state.age_ms,
+        elections: u64 = state.elections,
+        last_election_ms: Option<u64> = state.last_election_ms,
+        epoch: u64 = state.epoch,
+        nodes: Vec<NodeStateRow> = state.nodes.iter().map(NodeStateRow::new).collect(),
+    }
 }
 
-#[derive(Debug, Serialize)]
-struct NodeStateRow {
-    id: String,
-    state: String,
-}
-
-impl From<&v1::ClusterState> for WatchRow {
-    fn from(state: &v1::ClusterState) -> Self {
-        let node = |node: &v1::NodeInfo| NodeStateRow { id: node_name(node.id), state: node.state.clone() };
-        Self {
-            cluster: ClusterRow::from(state),
-            at: timestamp(state.at_ms),
-            age_ms: state.age_ms,
-            elections: state.elections,
-            last_election_ms: state.last_election_ms,
-            epoch: state.epoch,
-            nodes: state.nodes.iter().map(node).collect(),
-        }
+row! {
+    struct NodeStateRow(node: &v1::NodeInfo) {
+        id: String = node_name(node.id),
+        state: String = node.state.clone(),
     }
 }
 
@@ -263,7 +249,7 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
     let transfer = |client: Client, request| async move { client.admin().transfer_leadership(request).await };
     let answer = app.mutate_long_running("TransferLeadership", request, transfer).await?;
     let (from, to, term) = (node_name(answer.from), node_name(answer.to), answer.term);
-    output::item(&app.style, &TRANSFERS, &TransferRow::from(&answer), |_, _| {
+    output::item(&app.style, &TRANSFERS, &TransferRow::new(&answer), |_, _| {
         match (app.dry_run, answer.from == answer.to) {
             (_, true) => format!("{to} leads already, term {term}\n"),
             (true, false) if answer.from == 0 => format!("plan: make {to} the leader; there is none now\n"),
@@ -287,7 +273,7 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
         app.print_plan(&format!("plan: make a snapshot on {}", names(false).join(" ")));
         return Ok(Exit::Ok);
     }
-    let rows: Vec<_> = items.iter().map(SnapshotRow::from).collect();
+    let rows: Vec<_> = items.iter().map(SnapshotRow::new).collect();
     output::list(&app.style, &SNAPSHOTS, &rows, None)?;
     match names(true).as_slice() {
         [] => Ok(Exit::Ok),
@@ -303,7 +289,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
     REPLICAS.check(&app.style)?;
     let ask = |client: Client, request| async move { client.admin().verify_replicas(request).await };
     let answer = app.query_long_running("VerifyReplicas", v1::VerifyReplicasRequest {}, ask).await?;
-    let rows: Vec<_> = answer.items.iter().map(ReplicaRow::from).collect();
+    let rows: Vec<_> = answer.items.iter().map(ReplicaRow::new).collect();
     output::list(&app.style, &REPLICAS, &rows, None)?;
     let names = |same: Option<bool>| {
         let nodes = answer.items.iter().filter(move |replica| replica.same == same);
@@ -378,6 +364,6 @@ voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
             "no leader · voters 3 · quorum 2 · read-only until a leader is elected · as of 1m15s ago"
         );
         let keys = "leader term quorum voters members at age_ms elections last_election_ms epoch nodes";
-        assert_keys(&CLUSTER_WATCH, &WatchRow::from(&state), keys);
+        assert_keys(&CLUSTER_WATCH, &WatchRow::new(&state), keys);
     }
 }

@@ -12,7 +12,6 @@ use std::{
 use clap::Args;
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use futures::{StreamExt, TryStreamExt, stream};
-use serde::Serialize;
 use vs_client::{
     connect::chunk::ChunkClient,
     read::{reader::VideoReader, video::VideoManifest},
@@ -30,7 +29,7 @@ use crate::{
     output::{
         self, human,
         progress::ProgressTask,
-        schema::{Schema, keys},
+        schema::{Schema, keys, row},
     },
     tables::video::short_id,
 };
@@ -66,13 +65,14 @@ pub(crate) struct DownloadArgs {
     force: bool,
 }
 
-#[derive(Debug, Default, Serialize)]
-struct FileRow {
-    path: String,
-    video_id: String,
-    track: String,
-    bytes: u64,
-    sha256: String,
+row! {
+    struct FileRow(dest: &Path, manifest: &VideoManifest, track: &Track) {
+        path: String = dest.display().to_string(),
+        video_id: String = manifest.id.to_string(),
+        track: String = track.name.clone(),
+        bytes: u64 = track.bytes,
+        sha256: String = track.sha256.to_string(),
+    }
 }
 
 static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: &[] };
@@ -118,13 +118,7 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
         to_file(&reader, track, &dest, &args, &task, app).await?;
     }
     drop(reporter);
-    let row = FileRow {
-        path: dest.display().to_string(),
-        video_id: manifest.id.to_string(),
-        track: track.name.clone(),
-        bytes: track.bytes,
-        sha256: track.sha256.to_string(),
-    };
+    let row = FileRow::new(&dest, &manifest, track);
     output::item(&app.style, &FILES, &row, |row, style| {
         let (title, size) = (sanitize(&manifest.video.title), human::bytes(style, track.bytes));
         format!("✓ {title}  {size}  {}  verified\n", human::text(row, "path"))

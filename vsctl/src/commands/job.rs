@@ -200,7 +200,7 @@ pub(crate) async fn fetch_jobs(app: &App) -> Result<Vec<v1::Job>, Failure> {
 
 async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     let jobs = fetch_jobs(app).await?;
-    let rows: Vec<_> = jobs.iter().filter(|job| args.all || !is_finished(job)).map(JobRow::from).collect();
+    let rows: Vec<_> = jobs.iter().filter(|job| args.all || !is_finished(job)).map(JobRow::new).collect();
     output::list(&app.style, &JOBS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
         app.print_message("no unfinished jobs");
@@ -209,7 +209,7 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 async fn show(job: JobId, app: &App) -> anyhow::Result<Exit> {
-    output::item(&app.style, &JOBS, &JobRow::from(&fetch_job(job, app).await?), render_text)?;
+    output::item(&app.style, &JOBS, &JobRow::new(&fetch_job(job, app).await?), render_text)?;
     Ok(Exit::Ok)
 }
 
@@ -233,14 +233,14 @@ fn render_text(job: &Value, style: &Style) -> String {
 }
 
 async fn logs(job: JobId, app: &App) -> anyhow::Result<Exit> {
-    let lines: Vec<_> = fetch_job(job, app).await?.log.iter().map(JobEventRow::from).collect();
+    let lines: Vec<_> = fetch_job(job, app).await?.log.iter().map(JobEventRow::new).collect();
     output::list(&app.style, &JOB_EVENTS, &lines, None)?;
     Ok(Exit::Ok)
 }
 
 async fn watch(id: JobId, app: &App) -> anyhow::Result<Exit> {
     let job = wait_for_job(id, app).await?;
-    output::item(&app.style, &JOBS, &JobRow::from(&job), render_text)?;
+    output::item(&app.style, &JOBS, &JobRow::new(&job), render_text)?;
     Ok(exit_code(&job, app)?)
 }
 
@@ -258,7 +258,7 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
         _ => ("resume", format!("{id} goes on\n  watch it: vsctl job watch {id}")),
     };
     app.print_change(&format!("{plan} {id}, which is {} now", sanitize(&job.state)), &done);
-    output::data(&app.style, &JOBS, &JobRow::from(&job))?;
+    output::data(&app.style, &JOBS, &JobRow::new(&job))?;
     Ok(Exit::Ok)
 }
 

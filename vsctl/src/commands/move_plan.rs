@@ -134,8 +134,8 @@ impl RebalancePlan {
     }
 
     fn print(&self, app: &App, with_nodes: bool, line: impl FnOnce(&Style) -> String) -> anyhow::Result<()> {
-        output::item(&app.style, &REBALANCE_PLAN, &RebalancePlanRow::from(&self.answer), |_, style| {
-            let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::from).collect();
+        output::item(&app.style, &REBALANCE_PLAN, &RebalancePlanRow::new(&self.answer), |_, style| {
+            let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::new).collect();
             let nodes = if with_nodes { output::table(style, &PLANNED_NODES, &rows) } else { String::new() };
             nodes + &line(style) + "\n"
         })?;

@@ -109,7 +109,7 @@ pub(crate) async fn fetch_status(app: &App) -> Result<v1::RebalanceStatusRespons
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
     REBALANCE.check(&app.style)?;
-    output::item(&app.style, &REBALANCE, &RebalanceRow::from(&fetch_status(app).await?), render_text)?;
+    output::item(&app.style, &REBALANCE, &RebalanceRow::new(&fetch_status(app).await?), render_text)?;
     Ok(Exit::Ok)
 }
 
@@ -151,7 +151,7 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
         RebalanceAction::Stop => "✓ the move is stopped until the next layout\n  resume it: vsctl rebalance start",
         _ => "✓ moving misplaced data\n  watch it: vsctl rebalance status",
     });
-    output::data(&app.style, &REBALANCE, &RebalanceRow::from(&answer))?;
+    output::data(&app.style, &REBALANCE, &RebalanceRow::new(&answer))?;
     Ok(Exit::Ok)
 }
 
@@ -163,7 +163,7 @@ mod tests {
     use crate::output::style::test_style;
 
     fn render(status: &v1::RebalanceStatusResponse) -> String {
-        render_text(&serde_json::to_value(RebalanceRow::from(status)).unwrap(), &test_style(OutputFormat::Table))
+        render_text(&serde_json::to_value(RebalanceRow::new(status)).unwrap(), &test_style(OutputFormat::Table))
     }
 
     #[test]

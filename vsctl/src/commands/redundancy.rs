@@ -161,7 +161,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     }
     let limit = usize::try_from(args.limit).unwrap_or(usize::MAX);
     let (items, next) = fetch_redundancy(limit, args.page_token.unwrap_or_default(), app).await?;
-    let rows: Vec<_> = items.iter().map(RedundancyRow::from).collect();
+    let rows: Vec<_> = items.iter().map(RedundancyRow::new).collect();
     let next = Some(next).filter(|token| !token.is_empty());
     output::list(&app.style, &REDUNDANCIES, &rows, next.as_deref())?;
     app.print_next_page(next.as_deref());
@@ -183,7 +183,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
 
 /// `Big Buck Bunny (8f3c2a1e): erasure, replicate(3) becomes erasure(3+2)`.
 fn change_message(info: &v1::RedundancyInfo) -> String {
-    let RedundancyRow { scheme, wanted, .. } = RedundancyRow::from(info);
+    let RedundancyRow { scheme, wanted, .. } = RedundancyRow::new(info);
     let (now, target) = (scheme.unwrap_or_default(), wanted.unwrap_or_default());
     let step = if now == target { format!("is {now} already") } else { format!("{now} becomes {target}") };
     let note = if info.note.is_empty() { String::new() } else { format!("; {}", sanitize(&info.note)) };
@@ -205,7 +205,7 @@ async fn for_each_video(
             Err(failure) => Err(failure),
         };
         match result {
-            Ok(info) => rows.push(RedundancyRow::from(&info)),
+            Ok(info) => rows.push(RedundancyRow::new(&info)),
             Err(failure) => failures.push(failure),
         }
     }
@@ -220,7 +220,7 @@ async fn recommend(app: &App) -> anyhow::Result<Exit> {
     REDUNDANCIES.check(&app.style)?;
     let (mut items, _) = fetch_redundancy(usize::MAX, String::new(), app).await?;
     items.retain(|info| info.wanted != info.scheme);
-    let rows: Vec<_> = items.iter().map(RedundancyRow::from).collect();
+    let rows: Vec<_> = items.iter().map(RedundancyRow::new).collect();
     output::list(&app.style, &REDUNDANCIES, &rows, None)?;
     let mut assets = HashSet::new();
     items.retain(|info| assets.insert(info.asset));

@@ -88,7 +88,7 @@ pub(crate) async fn run(command: RepairCommand, app: &App) -> anyhow::Result<Exi
 async fn status(app: &App) -> anyhow::Result<Exit> {
     let ask = |client: Client, request| async move { client.admin().repair_status(request).await };
     let answer = app.query("RepairStatus", v1::RepairStatusRequest { forwarded: false }, ask).await?;
-    output::item(&app.style, &REPAIR, &RepairRow::from(&answer), render_text)?;
+    output::item(&app.style, &REPAIR, &RepairRow::new(&answer), render_text)?;
     Ok(if answer.chunks_missing > 0 { Exit::Integrity } else { Exit::Ok })
 }
 
@@ -120,7 +120,7 @@ async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
         _ => ("check all chunks for repair", "checking all chunks\n  watch it: vsctl repair status"),
     };
     app.print_change(&format!("{plan}; it is {} now", sanitize(&answer.state)), done);
-    output::data(&app.style, &REPAIR, &RepairRow::from(&answer))?;
+    output::data(&app.style, &REPAIR, &RepairRow::new(&answer))?;
     Ok(Exit::Ok)
 }
 
@@ -132,7 +132,7 @@ mod tests {
     use crate::output::style::test_style;
 
     fn render(status: &v1::RepairStatusResponse) -> String {
-        render_text(&serde_json::to_value(RepairRow::from(status)).unwrap(), &test_style(OutputFormat::Table))
+        render_text(&serde_json::to_value(RepairRow::new(status)).unwrap(), &test_style(OutputFormat::Table))
     }
 
     #[test]

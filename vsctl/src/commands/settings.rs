@@ -82,7 +82,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
     SETTINGS.check(&app.style)?;
     let setting = match command {
         SettingsCommand::Ls(LsArgs {}) => {
-            let rows: Vec<_> = fetch_settings(app).await?.iter().map(SettingRow::from).collect();
+            let rows: Vec<_> = fetch_settings(app).await?.iter().map(SettingRow::new).collect();
             output::list(&app.style, &SETTINGS, &rows, None)?;
             return Ok(Exit::Ok);
         }
@@ -93,7 +93,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         }
         SettingsCommand::Reset(args) => set(args.name, None, app).await?,
     };
-    let row = SettingRow::from(&setting);
+    let row = SettingRow::new(&setting);
     output::item(&app.style, &SETTINGS, &row, |_, style| output::table(style, &SETTINGS, std::slice::from_ref(&row)))?;
     Ok(Exit::Ok)
 }

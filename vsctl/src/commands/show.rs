@@ -14,7 +14,7 @@ use crate::{
     output::{
         self,
         human::{self, number, text, timestamp},
-        schema::{Schema, keys},
+        schema::{Schema, keys, row},
         style::Style,
     },
     tables::{
@@ -37,56 +37,43 @@ pub(crate) struct ShowArgs {
     id: String,
 }
 
-#[derive(Debug, Default, Serialize)]
-struct VideoDetailRow {
-    #[serde(flatten)]
-    summary: VideoSummary,
-    tracks: Vec<TrackRow>,
-    description: String,
-    tags: Map<String, Value>,
-    file_name: String,
-    revision: u64,
-    note: Option<String>,
-    purge_at: Option<String>,
-    asset: u64,
-    sha256: Option<String>,
-    source: Option<SourceRow>,
-    redundancy: Option<ChunkHealthRow>,
+row! {
+    struct VideoDetailRow(detail: &v1::VideoDetail, video: v1::Video) {
+        #[serde(flatten)]
+        summary: VideoSummary = VideoSummary::new(&video),
+        tracks: Vec<TrackRow> = detail.tracks.iter().map(TrackRow::new).collect(),
+        description: String = video.description,
+        tags: Map<String, Value> = video.tags.into_iter().map(|tag| (tag.key, tag.value.into())).collect(),
+        file_name: String = video.file_name,
+        revision: u64 = video.revision,
+        note: Option<String> = non_empty(&video.note),
+        purge_at: Option<String> = timestamp(video.purge_at_ms),
+        asset: u64 = video.asset,
+        sha256: Option<String> = hash_text(&detail.sha256),
+        source: Option<SourceRow> = detail.source.as_ref().map(SourceRow::new),
+        redundancy: Option<ChunkHealthRow> = detail.redundancy.as_ref().map(ChunkHealthRow::new),
+    }
 }
 
 static VIDEO: Schema = Schema { id: "id", keys: keys::<VideoDetailRow>, columns: VIDEOS.columns };
-
-impl From<&v1::VideoDetail> for VideoDetailRow {
-    fn from(detail: &v1::VideoDetail) -> Self {
-        let video = detail.video.clone().unwrap_or_default();
-        Self {
-            summary: VideoSummary::from(&video),
-            tracks: detail.tracks.iter().map(TrackRow::from).collect(),
-            description: video.description,
-            tags: video.tags.into_iter().map(|tag| (tag.key, tag.value.into())).collect(),
-            file_name: video.file_name,
-            revision: video.revision,
-            note: non_empty(&video.note),
-            purge_at: timestamp(video.purge_at_ms),
-            asset: video.asset,
-            sha256: hash_text(&detail.sha256),
-            source: detail.source.as_ref().map(SourceRow::from),
-            redundancy: detail.redundancy.as_ref().map(ChunkHealthRow::from),
-        }
-    }
-}
 
 fn hash_text(bytes: &[u8]) -> Option<String> {
     vs_wire::hash_from_wire(bytes).ok().map(|hash| hash.to_string())
 }
 
 /// Numbers of a track or stream that depend on its kind.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[serde(untagged)]
 enum MediaNumbers {
     Video { width: u32, height: u32, fps_milli: u32 },
     Audio { sample_rate: u32, channels: u32 },
     Other {},
+}
+
+impl Default for MediaNumbers {
+    fn default() -> Self {
+        Self::Other {}
+    }
 }
 
 /// Tracks and streams are two messages with these fields in common.
@@ -100,100 +87,54 @@ macro_rules! media_numbers {
     };
 }
 
-#[derive(Debug, Serialize)]
-struct TrackRow {
-    name: String,
-    kind: String,
-    codec: String,
-    language: Option<String>,
-    transcoded_from: Option<String>,
-    bitrate_bps: u64,
-    duration_ms: u64,
-    bytes: u64,
-    segments: u32,
-    chunks: u64,
-    sha256: Option<String>,
-    #[serde(flatten)]
-    numbers: MediaNumbers,
-}
-
-impl From<&v1::TrackInfo> for TrackRow {
-    fn from(track: &v1::TrackInfo) -> Self {
-        Self {
-            name: track.name.clone(),
-            kind: track.kind.clone(),
-            codec: track.codec.clone(),
-            language: non_empty(&track.language),
-            transcoded_from: non_empty(&track.transcoded_from),
-            bitrate_bps: track.bitrate_bps,
-            duration_ms: track.duration_ms,
-            bytes: track.bytes,
-            segments: track.segments,
-            chunks: track.chunks,
-            sha256: hash_text(&track.sha256),
-            numbers: media_numbers!(track),
-        }
+row! {
+    struct TrackRow(track: &v1::TrackInfo) {
+        name: String = track.name.clone(),
+        kind: String = track.kind.clone(),
+        codec: String = track.codec.clone(),
+        language: Option<String> = non_empty(&track.language),
+        transcoded_from: Option<String> = non_empty(&track.transcoded_from),
+        bitrate_bps: u64 = track.bitrate_bps,
+        duration_ms: u64 = track.duration_ms,
+        bytes: u64 = track.bytes,
+        segments: u32 = track.segments,
+        chunks: u64 = track.chunks,
+        sha256: Option<String> = hash_text(&track.sha256),
+        #[serde(flatten)]
+        numbers: MediaNumbers = media_numbers!(track),
     }
 }
 
-/// The uploaded file.
-#[derive(Debug, Serialize)]
-struct SourceRow {
-    container: String,
-    duration_ms: u64,
-    bytes: u64,
-    streams: Vec<StreamRow>,
-}
-
-#[derive(Debug, Serialize)]
-struct StreamRow {
-    kind: String,
-    codec: String,
-    language: Option<String>,
-    note: Option<String>,
-    #[serde(flatten)]
-    numbers: MediaNumbers,
-}
-
-impl From<&v1::Source> for SourceRow {
-    fn from(source: &v1::Source) -> Self {
-        let stream = |stream: &v1::SourceStream| StreamRow {
-            kind: stream.kind.clone(),
-            codec: stream.codec.clone(),
-            language: non_empty(&stream.language),
-            note: non_empty(&stream.note),
-            numbers: media_numbers!(stream),
-        };
-        Self {
-            container: source.container.clone(),
-            duration_ms: source.duration_ms,
-            bytes: source.bytes,
-            streams: source.streams.iter().map(stream).collect(),
-        }
+row! {
+    /// The uploaded file.
+    struct SourceRow(source: &v1::Source) {
+        container: String = source.container.clone(),
+        duration_ms: u64 = source.duration_ms,
+        bytes: u64 = source.bytes,
+        streams: Vec<StreamRow> = source.streams.iter().map(StreamRow::new).collect(),
     }
 }
 
-/// How many chunks of the video have all their replicas, and how many lack some or are lost.
-#[derive(Debug, Serialize)]
-struct ChunkHealthRow {
-    healthy: u64,
-    degraded: u64,
-    missing: u64,
-    note: Option<String>,
-    stand_ins: u64,
-    owed: u64,
+row! {
+    struct StreamRow(stream: &v1::SourceStream) {
+        kind: String = stream.kind.clone(),
+        codec: String = stream.codec.clone(),
+        language: Option<String> = non_empty(&stream.language),
+        note: Option<String> = non_empty(&stream.note),
+        #[serde(flatten)]
+        numbers: MediaNumbers = media_numbers!(stream),
+    }
 }
 
-impl From<&v1::Redundancy> for ChunkHealthRow {
-    fn from(redundancy: &v1::Redundancy) -> Self {
-        Self {
-            healthy: redundancy.healthy,
-            degraded: redundancy.degraded,
-            missing: redundancy.missing,
-            note: non_empty(&redundancy.note),
-            stand_ins: redundancy.stand_ins,
-            owed: redundancy.owed,
-        }
+row! {
+    /// How many chunks of the video have all their replicas, and how many lack some or are lost.
+    struct ChunkHealthRow(redundancy: &v1::Redundancy) {
+        healthy: u64 = redundancy.healthy,
+        degraded: u64 = redundancy.degraded,
+        missing: u64 = redundancy.missing,
+        note: Option<String> = non_empty(&redundancy.note),
+        stand_ins: u64 = redundancy.stand_ins,
+        owed: u64 = redundancy.owed,
     }
 }
 
@@ -202,9 +143,10 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     let video = app.resolve_video(&args.id).await?;
     let request = v1::GetVideoRequest { video, consistency: app.consistency(), measure: true };
     let get = |client: Client, request| async move { client.meta().get_video(request).await };
-    let detail = app.query("GetVideo", request, get).await?;
+    let mut detail = app.query("GetVideo", request, get).await?;
     app.print_staleness(detail.age_ms);
-    output::item(&app.style, &VIDEO, &VideoDetailRow::from(&detail), render_text)?;
+    let video = detail.video.take().unwrap_or_default();
+    output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video), render_text)?;
     Ok(Exit::Ok)
 }
 
@@ -340,8 +282,8 @@ mod tests {
             ..v1::TrackInfo::default()
         };
         let redundancy = Some(v1::Redundancy { healthy: 3, degraded: 1, owed: 2, ..v1::Redundancy::default() });
-        let detail = v1::VideoDetail { video: Some(video), tracks: vec![sound], redundancy, ..Default::default() };
-        let row = VideoDetailRow::from(&detail);
+        let detail = v1::VideoDetail { tracks: vec![sound], redundancy, ..Default::default() };
+        let row = VideoDetailRow::new(&detail, video);
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks description \
                     tags file_name revision note purge_at asset sha256 source redundancy";
         assert_keys(&VIDEO, &row, keys);

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use clap::Args;
-use serde::Serialize;
 use serde_json::{Map, Value};
 use vs_core::{error::Exit, id::NodeId, text::sanitize, unit::human_duration};
 use vs_wire::v1;
@@ -14,7 +13,7 @@ use crate::{
     output::{
         self,
         human::{self, number, text, timestamp},
-        schema::{Schema, keys},
+        schema::{Schema, keys, row},
         style::Style,
     },
     tables::{
@@ -37,49 +36,31 @@ pub(crate) struct StatusArgs {}
 /// The state of a node that sends no heartbeats.
 const DOWN: &str = "down";
 
-#[derive(Debug, Default, Serialize)]
-struct StatusRow {
-    cluster_id: String,
-    version: String,
-    started_at: Option<String>,
-    endpoint: String,
-    cluster: Option<ClusterRow>,
-    elections: Option<u64>,
-    last_election_ms: Option<u64>,
-    nodes: Vec<NodeRow>,
-    nodes_down: usize,
-    /// The number of videos in each status.
-    videos: Map<String, Value>,
-    logical_bytes: u64,
-    physical_bytes: u64,
-    open_sessions: u32,
-    notes: Vec<String>,
-    age_ms: Option<u64>,
+row! {
+    struct StatusRow(answer: &v1::StatusResponse, endpoint: String, nodes: Vec<NodeRow>) {
+        cluster_id: String = answer.cluster_id.clone(),
+        version: String = answer.version.clone(),
+        started_at: Option<String> = timestamp(answer.started_at_ms),
+        endpoint: String = endpoint,
+        cluster: Option<ClusterRow> = answer.cluster.as_ref().map(ClusterRow::new),
+        elections: Option<u64> = answer.cluster.as_ref().map(|cluster| cluster.elections),
+        last_election_ms: Option<u64> = answer.cluster.as_ref().and_then(|cluster| cluster.last_election_ms),
+        nodes: Vec<NodeRow> = nodes,
+        nodes_down: usize = answer.nodes.iter().filter(|node| node.state == DOWN).count(),
+        videos: Map<String, Value> = count_videos(answer),
+        logical_bytes: u64 = answer.logical_bytes,
+        physical_bytes: u64 = answer.physical_bytes,
+        open_sessions: u32 = answer.open_sessions,
+        notes: Vec<String> = answer.notes.clone(),
+        age_ms: Option<u64> = answer.age_ms,
+    }
 }
 
-impl StatusRow {
-    fn new(answer: &v1::StatusResponse, endpoint: String, nodes: Vec<NodeRow>) -> Self {
-        let cluster = answer.cluster.as_ref();
-        let count = |name: &str| answer.videos_by_status.get(name).copied().unwrap_or(0);
-        let statuses = video::STATUSES.iter().map(|status| video::status_name(*status));
-        Self {
-            cluster_id: answer.cluster_id.clone(),
-            version: answer.version.clone(),
-            started_at: timestamp(answer.started_at_ms),
-            endpoint,
-            cluster: cluster.map(ClusterRow::from),
-            elections: cluster.map(|cluster| cluster.elections),
-            last_election_ms: cluster.and_then(|cluster| cluster.last_election_ms),
-            nodes,
-            nodes_down: answer.nodes.iter().filter(|node| node.state == DOWN).count(),
-            videos: statuses.map(|name| (name.to_owned(), count(name).into())).collect(),
-            logical_bytes: answer.logical_bytes,
-            physical_bytes: answer.physical_bytes,
-            open_sessions: answer.open_sessions,
-            notes: answer.notes.clone(),
-            age_ms: answer.age_ms,
-        }
-    }
+/// The number of videos in each status.
+fn count_videos(answer: &v1::StatusResponse) -> Map<String, Value> {
+    let count = |name: &str| answer.videos_by_status.get(name).copied().unwrap_or(0);
+    let names = video::STATUSES.iter().map(|status| video::status_name(*status));
+    names.map(|name| (name.to_owned(), count(name).into())).collect()
 }
 
 static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, columns: &[] };

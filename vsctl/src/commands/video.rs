@@ -224,7 +224,7 @@ async fn for_each_video(
             Err(failure) => Err(failure),
         };
         match result {
-            Ok(video) => done.push(VideoRow::from(&video)),
+            Ok(video) => done.push(VideoRow::new(&video)),
             Err(failure) => failures.push(failure),
         }
     }

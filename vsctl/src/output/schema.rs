@@ -6,6 +6,26 @@ use vs_core::error::{ErrorCode, Failure};
 
 use super::{human, style::Style};
 
+/// Defines a row: each JSON key with its type and its value. `new` makes a row from the parameters.
+macro_rules! row {
+    ($(#[$doc:meta])* $vis:vis struct $name:ident($($parameter:ident: $source:ty),*) {
+        $($(#[$attribute:meta])* $key_vis:vis $key:ident: $type:ty = $value:expr,)*
+    }) => {
+        $(#[$doc])*
+        #[derive(Clone, Debug, Default, serde::Serialize)]
+        $vis struct $name {
+            $($(#[$attribute])* $key_vis $key: $type,)*
+        }
+
+        impl $name {
+            $vis fn new($($parameter: $source),*) -> Self {
+                Self { $($key: $value,)* }
+            }
+        }
+    };
+}
+pub(crate) use row;
+
 /// What a list holds.
 #[derive(Debug)]
 pub(crate) struct Schema {

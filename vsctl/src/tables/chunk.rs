@@ -1,6 +1,5 @@
 //! Chunks on one node.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_client::{cli::OutputFormat, read::video::TrackChunk};
 use vs_core::id::{DirId, NodeId};
@@ -9,42 +8,28 @@ use vs_wire::v1::{self, ChunkState};
 use super::values::non_empty;
 use crate::output::{
     human::text,
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
-/// A chunk on one node.
-#[derive(Clone, Debug, Default, Serialize)]
-pub(crate) struct ChunkRow {
-    pub(crate) hash: String,
-    pub(crate) asset: u64,
-    bytes: Option<u32>,
-    pub(crate) state: &'static str,
-    node: String,
-    dir: Option<String>,
-    superblock: Option<u32>,
-    offset: Option<u64>,
-    sequence: Option<u64>,
-    why: Option<String>,
+row! {
+    /// A chunk on one node. Of a missing one only the name is known.
+    pub(crate) struct ChunkRow(chunk: &v1::ChunkInfo, node: NodeId) {
+        pub(crate) hash: String = hash_text(&chunk.hash),
+        pub(crate) asset: u64 = chunk.asset,
+        bytes: Option<u32> = is_there(chunk).then_some(chunk.bytes),
+        pub(crate) state: &'static str = state_name(chunk.state()),
+        node: String = node.to_string(),
+        dir: Option<String> = is_there(chunk).then(|| DirId(chunk.dir).to_string()),
+        superblock: Option<u32> = is_there(chunk).then_some(chunk.superblock),
+        offset: Option<u64> = is_there(chunk).then_some(chunk.offset),
+        sequence: Option<u64> = is_there(chunk).then_some(chunk.sequence),
+        why: Option<String> = non_empty(&chunk.why),
+    }
 }
 
-impl ChunkRow {
-    /// Of a missing chunk only the name is known.
-    pub(crate) fn new(chunk: &v1::ChunkInfo, node: NodeId) -> Self {
-        let is_there = chunk.state() != ChunkState::Missing;
-        Self {
-            hash: hash_text(&chunk.hash),
-            asset: chunk.asset,
-            bytes: is_there.then_some(chunk.bytes),
-            state: state_name(chunk.state()),
-            node: node.to_string(),
-            dir: is_there.then(|| DirId(chunk.dir).to_string()),
-            superblock: is_there.then_some(chunk.superblock),
-            offset: is_there.then_some(chunk.offset),
-            sequence: is_there.then_some(chunk.sequence),
-            why: non_empty(&chunk.why),
-        }
-    }
+fn is_there(chunk: &v1::ChunkInfo) -> bool {
+    chunk.state() != ChunkState::Missing
 }
 
 pub(crate) fn hash_text(bytes: &[u8]) -> String {
@@ -79,19 +64,13 @@ pub(crate) static CHUNKS: Schema = Schema {
     ],
 };
 
-/// A chunk of a video, and what one node has of it.
-#[derive(Clone, Debug, Default, Serialize)]
-pub(crate) struct VideoChunkRow {
-    track: String,
-    segment: Option<u32>,
-    #[serde(flatten)]
-    chunk: ChunkRow,
-}
-
-impl VideoChunkRow {
-    pub(crate) fn new(at: &TrackChunk, info: &v1::ChunkInfo, node: NodeId) -> Self {
-        let chunk = ChunkRow { bytes: Some(at.chunk.bytes), ..ChunkRow::new(info, node) };
-        Self { track: at.track.clone(), segment: at.segment, chunk }
+row! {
+    /// A chunk of a video, and what one node has of it.
+    pub(crate) struct VideoChunkRow(at: &TrackChunk, info: &v1::ChunkInfo, node: NodeId) {
+        track: String = at.track.clone(),
+        segment: Option<u32> = at.segment,
+        #[serde(flatten)]
+        chunk: ChunkRow = ChunkRow { bytes: Some(at.chunk.bytes), ..ChunkRow::new(info, node) },
     }
 }
 

@@ -1,6 +1,5 @@
 //! Raft members, and their answers to snapshots, comparisons and leadership transfers.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_client::cli::OutputFormat;
 use vs_wire::v1;
@@ -8,67 +7,39 @@ use vs_wire::v1;
 use super::values::{node_name, non_empty};
 use crate::output::{
     human::{self, comma_separated, text},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
 /// Digits of a digest in a table: enough to see that two differ.
 const SHORT_DIGEST_CHARS: usize = 12;
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct ClusterRow {
-    leader: Option<String>,
-    term: u64,
-    quorum: u32,
-    voters: u32,
-    members: Vec<MemberRow>,
-}
-
-impl From<&v1::ClusterState> for ClusterRow {
-    fn from(state: &v1::ClusterState) -> Self {
-        Self {
-            leader: state.leader.map(node_name),
-            term: state.term,
-            quorum: state.quorum,
-            voters: state.voters,
-            members: state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect(),
-        }
+row! {
+    pub(crate) struct ClusterRow(state: &v1::ClusterState) {
+        leader: Option<String> = state.leader.map(node_name),
+        term: u64 = state.term,
+        quorum: u32 = state.quorum,
+        voters: u32 = state.voters,
+        members: Vec<MemberRow> = state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect(),
     }
 }
 
 pub(crate) static CLUSTER: Schema = Schema { id: "leader", keys: keys::<ClusterRow>, columns: &[] };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct MemberRow {
-    id: String,
-    addr: String,
-    state: String,
-    term: u64,
-    last: u64,
-    commit: u64,
-    applied: u64,
-    #[serde(rename = "match")]
-    match_index: Option<u64>,
-    lag: u64,
-    heartbeat_ms: Option<u64>,
-}
-
-impl MemberRow {
+row! {
     /// The leader has no match index and no heartbeat, because it gets them from the others.
-    pub(crate) fn new(member: &v1::Member, leader: Option<u64>) -> Self {
-        let is_leader = leader == Some(member.id);
-        Self {
-            id: node_name(member.id),
-            addr: member.addr.clone(),
-            state: member.state.clone(),
-            term: member.term,
-            last: member.last,
-            commit: member.commit,
-            applied: member.applied,
-            match_index: (!is_leader).then_some(member.r#match),
-            lag: member.lag,
-            heartbeat_ms: member.heartbeat_ms.filter(|_| !is_leader),
-        }
+    pub(crate) struct MemberRow(member: &v1::Member, leader: Option<u64>) {
+        id: String = node_name(member.id),
+        addr: String = member.addr.clone(),
+        state: String = member.state.clone(),
+        term: u64 = member.term,
+        last: u64 = member.last,
+        commit: u64 = member.commit,
+        applied: u64 = member.applied,
+        #[serde(rename = "match")]
+        match_index: Option<u64> = (leader != Some(member.id)).then_some(member.r#match),
+        lag: u64 = member.lag,
+        heartbeat_ms: Option<u64> = member.heartbeat_ms.filter(|_| leader != Some(member.id)),
     }
 }
 
@@ -93,27 +64,15 @@ fn show_heartbeat(member: &Value, _: &Style) -> String {
     member["heartbeat_ms"].as_u64().map_or_else(|| human::NOTHING.to_owned(), |ms| format!("{ms} ms"))
 }
 
-/// A member, and what the cluster knows of it as a node.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct MembershipRow {
-    id: String,
-    addr: String,
-    voter: bool,
-    state: String,
-    roles: Option<Vec<String>>,
-    zone: Option<String>,
-}
-
-impl MembershipRow {
-    pub(crate) fn new(member: &v1::Member, node: Option<&v1::NodeInfo>) -> Self {
-        Self {
-            id: node_name(member.id),
-            addr: member.addr.clone(),
-            voter: member.voter,
-            state: member.state.clone(),
-            roles: node.map(|node| node.roles.clone()),
-            zone: node.map(|node| node.zone.clone()),
-        }
+row! {
+    /// A member, and what the cluster knows of it as a node.
+    pub(crate) struct MembershipRow(member: &v1::Member, node: Option<&v1::NodeInfo>) {
+        id: String = node_name(member.id),
+        addr: String = member.addr.clone(),
+        voter: bool = member.voter,
+        state: String = member.state.clone(),
+        roles: Option<Vec<String>> = node.map(|node| node.roles.clone()),
+        zone: Option<String> = node.map(|node| node.zone.clone()),
     }
 }
 
@@ -134,23 +93,12 @@ fn show_raft_role(member: &Value, _: &Style) -> String {
     if member["voter"] == true { "voter" } else { "learner" }.to_owned()
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct SnapshotRow {
-    node: String,
-    index: Option<u64>,
-    bytes: Option<u64>,
-    why: Option<String>,
-}
-
-impl From<&v1::TakenSnapshot> for SnapshotRow {
-    fn from(taken: &v1::TakenSnapshot) -> Self {
-        let is_taken = taken.why.is_empty();
-        Self {
-            node: node_name(taken.node),
-            index: is_taken.then_some(taken.index),
-            bytes: is_taken.then_some(taken.bytes),
-            why: non_empty(&taken.why),
-        }
+row! {
+    pub(crate) struct SnapshotRow(taken: &v1::TakenSnapshot) {
+        node: String = node_name(taken.node),
+        index: Option<u64> = taken.why.is_empty().then_some(taken.index),
+        bytes: Option<u64> = taken.why.is_empty().then_some(taken.bytes),
+        why: Option<String> = non_empty(&taken.why),
     }
 }
 
@@ -165,29 +113,20 @@ pub(crate) static SNAPSHOTS: Schema = Schema {
     ],
 };
 
-/// The metadata of one node, compared with the leader's.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct ReplicaRow {
-    node: String,
-    same: Option<bool>,
-    records: Option<u64>,
-    chain: Option<String>,
-    state: Option<String>,
-    why: Option<String>,
+row! {
+    /// The metadata of one node, compared with the leader's.
+    pub(crate) struct ReplicaRow(replica: &v1::Replica) {
+        node: String = node_name(replica.node),
+        same: Option<bool> = replica.same,
+        records: Option<u64> = replica.same.map(|_| replica.records),
+        chain: Option<String> = digest(&replica.chain),
+        state: Option<String> = digest(&replica.state),
+        why: Option<String> = non_empty(&replica.why),
+    }
 }
 
-impl From<&v1::Replica> for ReplicaRow {
-    fn from(replica: &v1::Replica) -> Self {
-        let digest = |bytes: &[u8]| non_empty(&bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>());
-        Self {
-            node: node_name(replica.node),
-            same: replica.same,
-            records: replica.same.map(|_| replica.records),
-            chain: digest(&replica.chain),
-            state: digest(&replica.state),
-            why: non_empty(&replica.why),
-        }
-    }
+fn digest(bytes: &[u8]) -> Option<String> {
+    non_empty(&bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
 }
 
 pub(crate) static REPLICAS: Schema = Schema {
@@ -212,23 +151,13 @@ fn show_digest(replica: &Value, key: &str, style: &Style) -> String {
     if style.format == OutputFormat::Wide { digest } else { digest.chars().take(SHORT_DIGEST_CHARS).collect() }
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct TransferRow {
-    /// None when there was no leader.
-    from: Option<String>,
-    to: String,
-    term: u64,
-    took_ms: u64,
-}
-
-impl From<&v1::TransferLeadershipResponse> for TransferRow {
-    fn from(answer: &v1::TransferLeadershipResponse) -> Self {
-        Self {
-            from: (answer.from > 0).then(|| node_name(answer.from)),
-            to: node_name(answer.to),
-            term: answer.term,
-            took_ms: answer.took_ms,
-        }
+row! {
+    pub(crate) struct TransferRow(answer: &v1::TransferLeadershipResponse) {
+        /// None when there was no leader.
+        from: Option<String> = (answer.from > 0).then(|| node_name(answer.from)),
+        to: String = node_name(answer.to),
+        term: u64 = answer.term,
+        took_ms: u64 = answer.took_ms,
     }
 }
 

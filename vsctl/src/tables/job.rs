@@ -10,52 +10,30 @@ use vs_wire::v1;
 use super::{maintenance::show_rate, values::node_name};
 use crate::output::{
     human::{self, number, text, timestamp},
-    schema::{Column, Schema, keys, keys_and},
+    schema::{Column, Schema, keys, keys_and, row},
     style::Style,
 };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct JobRow {
-    id: String,
-    kind: String,
-    state: String,
-    what: String,
-    began_at: Option<String>,
-    updated_at: Option<String>,
-    ended_at: Option<String>,
-    chunks_total: u64,
-    chunks_done: u64,
-    bytes_total: u64,
-    bytes_done: u64,
-    rate_bytes_per_s: Option<u64>,
-    eta_ms: Option<u64>,
-    node: Option<String>,
-    after: Option<String>,
-    /// Only if the cluster counted them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reads_failed: Option<u64>,
-}
-
-impl From<&v1::Job> for JobRow {
-    fn from(job: &v1::Job) -> Self {
-        Self {
-            id: job_name(job.id),
-            kind: job.kind.clone(),
-            state: job.state.clone(),
-            what: job.what.clone(),
-            began_at: timestamp(job.began_at_ms),
-            updated_at: timestamp(job.updated_at_ms),
-            ended_at: timestamp(job.ended_at_ms),
-            chunks_total: job.chunks_total,
-            chunks_done: job.chunks_done,
-            bytes_total: job.bytes_total,
-            bytes_done: job.bytes_done,
-            rate_bytes_per_s: job.bytes_per_s,
-            eta_ms: job.eta_ms,
-            node: job.node.map(node_name),
-            after: job.after.map(job_name),
-            reads_failed: job.reads_failed,
-        }
+row! {
+    pub(crate) struct JobRow(job: &v1::Job) {
+        id: String = job_name(job.id),
+        kind: String = job.kind.clone(),
+        state: String = job.state.clone(),
+        what: String = job.what.clone(),
+        began_at: Option<String> = timestamp(job.began_at_ms),
+        updated_at: Option<String> = timestamp(job.updated_at_ms),
+        ended_at: Option<String> = timestamp(job.ended_at_ms),
+        chunks_total: u64 = job.chunks_total,
+        chunks_done: u64 = job.chunks_done,
+        bytes_total: u64 = job.bytes_total,
+        bytes_done: u64 = job.bytes_done,
+        rate_bytes_per_s: Option<u64> = job.bytes_per_s,
+        eta_ms: Option<u64> = job.eta_ms,
+        node: Option<String> = job.node.map(node_name),
+        after: Option<String> = job.after.map(job_name),
+        /// Only if the cluster counted them.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        reads_failed: Option<u64> = job.reads_failed,
     }
 }
 
@@ -94,15 +72,10 @@ fn show_chunks(row: &Value, _: &Style) -> String {
     format!("{}/{}", number(row, "chunks_done"), number(row, "chunks_total"))
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct JobEventRow {
-    at: Option<String>,
-    text: String,
-}
-
-impl From<&v1::JobLine> for JobEventRow {
-    fn from(line: &v1::JobLine) -> Self {
-        Self { at: timestamp(line.at_ms), text: line.text.clone() }
+row! {
+    pub(crate) struct JobEventRow(line: &v1::JobLine) {
+        at: Option<String> = timestamp(line.at_ms),
+        text: String = line.text.clone(),
     }
 }
 
@@ -113,7 +86,7 @@ pub(crate) static JOB_EVENTS: Schema = Schema {
 };
 
 /// The job that repair or rebalancing runs now, and what waits.
-#[derive(Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 struct CurrentWork {
     job: Option<String>,
     chunks_total: u64,
@@ -163,55 +136,30 @@ fn show_current_job(row: &Value, style: &Style) -> String {
     )
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct RepairRow {
-    state: String,
-    leader: String,
-    chunks_healthy: u64,
-    chunks_degraded: u64,
-    chunks_missing: u64,
-    last_pass_at: Option<String>,
-    #[serde(flatten)]
-    work: CurrentWork,
-}
-
-impl From<&v1::RepairStatusResponse> for RepairRow {
-    fn from(status: &v1::RepairStatusResponse) -> Self {
-        Self {
-            state: status.state.clone(),
-            leader: node_name(status.leader),
-            chunks_healthy: status.chunks_healthy,
-            chunks_degraded: status.chunks_degraded,
-            chunks_missing: status.chunks_missing,
-            last_pass_at: timestamp(status.last_pass_at_ms),
-            work: current_work!(status),
-        }
+row! {
+    pub(crate) struct RepairRow(status: &v1::RepairStatusResponse) {
+        state: String = status.state.clone(),
+        leader: String = node_name(status.leader),
+        chunks_healthy: u64 = status.chunks_healthy,
+        chunks_degraded: u64 = status.chunks_degraded,
+        chunks_missing: u64 = status.chunks_missing,
+        last_pass_at: Option<String> = timestamp(status.last_pass_at_ms),
+        #[serde(flatten)]
+        work: CurrentWork = current_work!(status),
     }
 }
 
 pub(crate) static REPAIR: Schema = Schema { id: "job", keys: keys::<RepairRow>, columns: &[] };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct RebalanceRow {
-    state: String,
-    leader: String,
-    epoch: u64,
-    oldest_epoch: u64,
-    assets_behind: u64,
-    #[serde(flatten)]
-    work: CurrentWork,
-}
-
-impl From<&v1::RebalanceStatusResponse> for RebalanceRow {
-    fn from(status: &v1::RebalanceStatusResponse) -> Self {
-        Self {
-            state: status.state.clone(),
-            leader: node_name(status.leader),
-            epoch: status.epoch,
-            oldest_epoch: status.oldest_epoch,
-            assets_behind: status.assets_behind,
-            work: current_work!(status),
-        }
+row! {
+    pub(crate) struct RebalanceRow(status: &v1::RebalanceStatusResponse) {
+        state: String = status.state.clone(),
+        leader: String = node_name(status.leader),
+        epoch: u64 = status.epoch,
+        oldest_epoch: u64 = status.oldest_epoch,
+        assets_behind: u64 = status.assets_behind,
+        #[serde(flatten)]
+        work: CurrentWork = current_work!(status),
     }
 }
 
@@ -243,7 +191,7 @@ mod tests {
         };
         let running = v1::Job { reads_failed: Some(0), ..running };
         let done = v1::Job { id: 8, state: "done".to_owned(), bytes_per_s: None, bytes_total: 0, ..running.clone() };
-        let rows = [JobRow::from(&running), JobRow::from(&v1::Job { eta_ms: None, reads_failed: None, ..done })];
+        let rows = [JobRow::new(&running), JobRow::new(&v1::Job { eta_ms: None, reads_failed: None, ..done })];
         let keys = "id kind state what began_at updated_at ended_at chunks_total chunks_done bytes_total bytes_done \
                     rate_bytes_per_s eta_ms node after reads_failed";
         assert_keys(&JOBS, &rows[0], keys);
@@ -257,8 +205,8 @@ j8   repair  done                  –           –      –  3m ago  n3 is dow
         let work = "job chunks_total chunks_done bytes_total bytes_done rate_bytes_per_s rate_max_bytes_per_s eta_ms \
                     waiting";
         let repair = format!("state leader chunks_healthy chunks_degraded chunks_missing last_pass_at {work}");
-        assert_keys(&REPAIR, &RepairRow::from(&v1::RepairStatusResponse::default()), &repair);
+        assert_keys(&REPAIR, &RepairRow::new(&v1::RepairStatusResponse::default()), &repair);
         let rebalance = format!("state leader epoch oldest_epoch assets_behind {work}");
-        assert_keys(&REBALANCE, &RebalanceRow::from(&v1::RebalanceStatusResponse::default()), &rebalance);
+        assert_keys(&REBALANCE, &RebalanceRow::new(&v1::RebalanceStatusResponse::default()), &rebalance);
     }
 }

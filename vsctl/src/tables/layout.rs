@@ -1,6 +1,5 @@
 //! The layout: its nodes and slots, how evenly they are filled, and which nodes should have a chunk.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::{
     hash::Hash,
@@ -16,52 +15,45 @@ use super::{
 };
 use crate::output::{
     human::{self, text},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
-/// A layout with the nodes of every slot.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct LayoutRow {
-    epoch: u64,
-    current: u64,
-    nodes: Vec<LayoutNodeRow>,
-    epochs: Vec<EpochUseRow>,
-    age_ms: Option<u64>,
-    pub(crate) slots: Vec<Vec<String>>,
-}
-
-/// How many assets an epoch still places.
-#[derive(Debug, Serialize)]
-struct EpochUseRow {
-    epoch: u64,
-    assets: u64,
-}
-
-impl LayoutRow {
-    pub(crate) fn new(answer: &v1::GetLayoutResponse, layout: &Layout) -> Self {
-        let id = |at: &u16| layout.nodes[usize::from(*at)].id.to_string();
-        Self {
-            epoch: layout.epoch.0,
-            current: answer.current,
-            nodes: layout_nodes(layout),
-            epochs: answer.epochs.iter().map(|used| EpochUseRow { epoch: used.epoch, assets: used.assets }).collect(),
-            age_ms: answer.age_ms,
-            slots: layout.slots().iter().map(|slot| slot.iter().map(id).collect()).collect(),
-        }
+row! {
+    /// A layout with the nodes of every slot.
+    pub(crate) struct LayoutRow(answer: &v1::GetLayoutResponse, layout: &Layout) {
+        epoch: u64 = layout.epoch.0,
+        current: u64 = answer.current,
+        nodes: Vec<LayoutNodeRow> = layout_nodes(layout),
+        epochs: Vec<EpochUseRow> = answer.epochs.iter().map(EpochUseRow::new).collect(),
+        age_ms: Option<u64> = answer.age_ms,
+        pub(crate) slots: Vec<Vec<String>> = layout.slots().iter().map(|slot| slot_nodes(slot, layout)).collect(),
     }
+}
+
+row! {
+    /// How many assets an epoch still places.
+    struct EpochUseRow(used: &v1::EpochUse) {
+        epoch: u64 = used.epoch,
+        assets: u64 = used.assets,
+    }
+}
+
+fn slot_nodes(slot: &[u16], layout: &Layout) -> Vec<String> {
+    slot.iter().map(|at| layout.nodes[usize::from(*at)].id.to_string()).collect()
 }
 
 pub(crate) static LAYOUT: Schema = Schema { id: "epoch", keys: keys::<LayoutRow>, columns: &[] };
 
-/// A node of a layout: how many slots have it, and its share of all their places.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct LayoutNodeRow {
-    id: String,
-    zone: String,
-    weight: f64,
-    slots: u64,
-    share: f64,
+row! {
+    /// A node of a layout: how many slots have it, and its share of all their places.
+    pub(crate) struct LayoutNodeRow(node: &LayoutNode, slots: u64, places: u64) {
+        id: String = node.id.to_string(),
+        zone: String = node.zone.clone(),
+        weight: f64 = weight(node.weight_milli).unwrap_or_default(),
+        slots: u64 = slots,
+        share: f64 = share(slots, places),
+    }
 }
 
 pub(crate) fn layout_nodes(layout: &Layout) -> Vec<LayoutNodeRow> {
@@ -70,14 +62,7 @@ pub(crate) fn layout_nodes(layout: &Layout) -> Vec<LayoutNodeRow> {
         slots[usize::from(at)] += 1;
     }
     let places = slots.iter().sum::<u64>();
-    let row = |(node, slots): (&LayoutNode, u64)| LayoutNodeRow {
-        id: node.id.to_string(),
-        zone: node.zone.clone(),
-        weight: weight(node.weight_milli).unwrap_or_default(),
-        slots,
-        share: share(slots, places),
-    };
-    layout.nodes.iter().zip(slots).map(row).collect()
+    layout.nodes.iter().zip(slots).map(|(node, slots)| LayoutNodeRow::new(node, slots, places)).collect()
 }
 
 pub(crate) static LAYOUT_NODES: Schema = Schema {
@@ -96,57 +81,37 @@ fn show_percent(row: &Value, key: &str) -> String {
     row[key].as_f64().map_or_else(|| human::NOTHING.to_owned(), |share| format!("{:.1} %", share * 100.0))
 }
 
-/// How evenly the nodes of a layout are filled.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct BalanceRow {
-    epoch: u64,
-    std_over_mean_percent: Option<f64>,
-    nodes: Vec<NodeBalanceRow>,
-}
-
-impl BalanceRow {
-    pub(crate) fn new(epoch: Epoch, nodes: Vec<NodeBalanceRow>, std_over_mean: Option<f64>) -> Self {
-        Self { epoch: epoch.0, std_over_mean_percent: std_over_mean.map(|ratio| ratio * 100.0), nodes }
+row! {
+    /// How evenly the nodes of a layout are filled.
+    pub(crate) struct BalanceRow(epoch: Epoch, nodes: Vec<NodeBalanceRow>, std_over_mean: Option<f64>) {
+        epoch: u64 = epoch.0,
+        std_over_mean_percent: Option<f64> = std_over_mean.map(|ratio| ratio * 100.0),
+        nodes: Vec<NodeBalanceRow> = nodes,
     }
 }
 
 pub(crate) static BALANCE: Schema = Schema { id: "epoch", keys: keys::<BalanceRow>, columns: &[] };
 
-/// A node's share by weight, and its share of the stored bytes.
-#[derive(Clone, Debug, Default, Serialize)]
-pub(crate) struct NodeBalanceRow {
-    id: String,
-    zone: String,
-    weight: f64,
-    slots: u64,
-    ideal_share: f64,
-    share: Option<f64>,
-    /// The share over the ideal one, less 1.
-    pub(crate) deviation: Option<f64>,
-    chunks: Option<u64>,
-    chunk_bytes: Option<u64>,
-    disk_used_bytes: Option<u64>,
-    disk_total_bytes: Option<u64>,
+row! {
+    /// A node's share by weight, and its share of the bytes that all nodes store.
+    pub(crate) struct NodeBalanceRow(node: LayoutNodeRow, ideal_share: f64, info: Option<&v1::NodeInfo>, stored: u64) {
+        id: String = node.id,
+        zone: String = node.zone,
+        weight: f64 = node.weight,
+        slots: u64 = node.slots,
+        ideal_share: f64 = ideal_share,
+        share: Option<f64> = stored_share(info, stored),
+        /// The share over the ideal one, less 1.
+        pub(crate) deviation: Option<f64> = stored_share(info, stored).filter(|_| ideal_share > 0.0).map(|share| share / ideal_share - 1.0),
+        chunks: Option<u64> = info.map(|info| info.chunks),
+        chunk_bytes: Option<u64> = info.map(|info| info.chunk_bytes),
+        disk_used_bytes: Option<u64> = info.map(|info| info.disk_used_bytes),
+        disk_total_bytes: Option<u64> = info.map(|info| info.disk_total_bytes),
+    }
 }
 
-impl NodeBalanceRow {
-    /// `stored` is what all nodes of the layout store, in bytes.
-    pub(crate) fn new(node: LayoutNodeRow, ideal_share: f64, info: Option<&v1::NodeInfo>, stored: u64) -> Self {
-        let share = info.map(|info| share(info.chunk_bytes, stored)).filter(|_| stored > 0);
-        Self {
-            id: node.id,
-            zone: node.zone,
-            weight: node.weight,
-            slots: node.slots,
-            ideal_share,
-            share,
-            deviation: share.filter(|_| ideal_share > 0.0).map(|share| share / ideal_share - 1.0),
-            chunks: info.map(|info| info.chunks),
-            chunk_bytes: info.map(|info| info.chunk_bytes),
-            disk_used_bytes: info.map(|info| info.disk_used_bytes),
-            disk_total_bytes: info.map(|info| info.disk_total_bytes),
-        }
-    }
+fn stored_share(info: Option<&v1::NodeInfo>, stored: u64) -> Option<f64> {
+    info.filter(|_| stored > 0).map(|info| share(info.chunk_bytes, stored))
 }
 
 pub(crate) static NODE_BALANCES: Schema = Schema {
@@ -191,62 +156,45 @@ pub(crate) struct ChunkLocation {
     pub(crate) found_on: Option<Vec<(NodeId, &'static str)>>,
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct ChunkLocationRow {
-    track: String,
-    segment: Option<u32>,
-    member: &'static str,
-    stripe: Option<String>,
-    hash: String,
-    bytes: u32,
-    epoch: u64,
-    places: Vec<String>,
-    displaced: Vec<HandoffRow>,
-    newer: Vec<NewerLayoutRow>,
-    holders: Option<Vec<HolderRow>>,
-}
-
-#[derive(Debug, Serialize)]
-struct HandoffRow {
-    place: String,
-    stand_in: Option<String>,
-}
-
-#[derive(Debug, Serialize)]
-struct NewerLayoutRow {
-    epoch: u64,
-    places: Vec<String>,
-}
-
-#[derive(Debug, Serialize)]
-struct HolderRow {
-    node: String,
-    state: &'static str,
-}
-
-impl From<&ChunkLocation> for ChunkLocationRow {
-    fn from(chunk: &ChunkLocation) -> Self {
-        let names = |nodes: &[NodeId]| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>();
-        let handoff = |(assigned, actual): &(NodeId, Option<NodeId>)| HandoffRow {
-            place: assigned.to_string(),
-            stand_in: actual.map(|node| node.to_string()),
-        };
-        let newer = |(epoch, nodes): &(Epoch, Vec<NodeId>)| NewerLayoutRow { epoch: epoch.0, places: names(nodes) };
-        let holder = |(node, state): &(NodeId, &'static str)| HolderRow { node: node.to_string(), state };
-        Self {
-            track: chunk.track.clone(),
-            segment: chunk.segment,
-            member: if chunk.segment.is_some() { "data" } else { "parity" },
-            stripe: chunk.stripe.map(|key| key.to_string()),
-            hash: chunk.hash.to_string(),
-            bytes: chunk.bytes,
-            epoch: chunk.epoch.0,
-            places: names(&chunk.assigned_nodes),
-            displaced: chunk.handoffs.iter().map(handoff).collect(),
-            newer: chunk.newer_layouts.iter().map(newer).collect(),
-            holders: chunk.found_on.as_ref().map(|holders| holders.iter().map(holder).collect()),
-        }
+row! {
+    pub(crate) struct ChunkLocationRow(chunk: &ChunkLocation) {
+        track: String = chunk.track.clone(),
+        segment: Option<u32> = chunk.segment,
+        member: &'static str = if chunk.segment.is_some() { "data" } else { "parity" },
+        stripe: Option<String> = chunk.stripe.map(|key| key.to_string()),
+        hash: String = chunk.hash.to_string(),
+        bytes: u32 = chunk.bytes,
+        epoch: u64 = chunk.epoch.0,
+        places: Vec<String> = names(&chunk.assigned_nodes),
+        displaced: Vec<HandoffRow> = chunk.handoffs.iter().map(HandoffRow::new).collect(),
+        newer: Vec<NewerLayoutRow> = chunk.newer_layouts.iter().map(NewerLayoutRow::new).collect(),
+        holders: Option<Vec<HolderRow>> = chunk.found_on.as_ref().map(|holders| holders.iter().map(HolderRow::new).collect()),
     }
+}
+
+row! {
+    struct HandoffRow(handoff: &(NodeId, Option<NodeId>)) {
+        place: String = handoff.0.to_string(),
+        stand_in: Option<String> = handoff.1.map(|node| node.to_string()),
+    }
+}
+
+row! {
+    struct NewerLayoutRow(layout: &(Epoch, Vec<NodeId>)) {
+        epoch: u64 = layout.0.0,
+        places: Vec<String> = names(&layout.1),
+    }
+}
+
+row! {
+    struct HolderRow(holder: &(NodeId, &'static str)) {
+        node: String = holder.0.to_string(),
+        state: &'static str = holder.1,
+    }
+}
+
+fn names(nodes: &[NodeId]) -> Vec<String> {
+    nodes.iter().map(NodeId::to_string).collect()
 }
 
 pub(crate) static CHUNK_LOCATIONS: Schema = Schema {
@@ -348,7 +296,7 @@ n2    eu       0.5      1  25.0 %
             newer_layouts: vec![(Epoch(4), vec![NodeId(5), NodeId(2)])],
             found_on: Some(vec![(NodeId(1), "stored"), (NodeId(4), "damaged")]),
         };
-        let row = ChunkLocationRow::from(&chunk);
+        let row = ChunkLocationRow::new(&chunk);
         let keys = "track segment member stripe hash bytes epoch places displaced newer holders";
         assert_keys(&CHUNK_LOCATIONS, &row, keys);
         let expected = "\

@@ -1,49 +1,30 @@
 //! Scrubbing and compaction, a row for each data directory.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::id::{DirId, NodeId};
 use vs_wire::v1::{self, CareState};
 
 use crate::output::{
     human::{self, number, timestamp},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
-/// What scrubbing and compaction have in common.
-#[derive(Debug, Default, Serialize)]
-struct MaintenanceRow {
-    node: String,
-    dir: String,
-    path: String,
-    state: &'static str,
-    began_at: Option<String>,
-    done_bytes: Option<u64>,
-    total_bytes: u64,
-    rate_bytes_per_s: Option<u64>,
-    rate_max_bytes_per_s: u64,
-    eta_ms: Option<u64>,
-    next_at: Option<String>,
-    notes: Vec<String>,
-}
-
-impl MaintenanceRow {
-    fn new(status: &v1::CareStatus, node: NodeId) -> Self {
-        Self {
-            node: node.to_string(),
-            dir: DirId(status.dir).to_string(),
-            path: status.path.clone(),
-            state: state_name(status.state()),
-            began_at: timestamp(status.run.as_ref().map(|run| run.began_at_ms)),
-            done_bytes: status.run.is_some().then_some(status.bytes_done),
-            total_bytes: status.bytes_total,
-            rate_bytes_per_s: status.bytes_per_s,
-            rate_max_bytes_per_s: status.bytes_per_s_max,
-            eta_ms: status.eta_ms,
-            next_at: timestamp(status.next_at_ms),
-            notes: status.notes.clone(),
-        }
+row! {
+    /// What scrubbing and compaction have in common.
+    struct MaintenanceRow(status: &v1::CareStatus, node: NodeId) {
+        node: String = node.to_string(),
+        dir: String = DirId(status.dir).to_string(),
+        path: String = status.path.clone(),
+        state: &'static str = state_name(status.state()),
+        began_at: Option<String> = timestamp(status.run.as_ref().map(|run| run.began_at_ms)),
+        done_bytes: Option<u64> = status.run.as_ref().map(|_| status.bytes_done),
+        total_bytes: u64 = status.bytes_total,
+        rate_bytes_per_s: Option<u64> = status.bytes_per_s,
+        rate_max_bytes_per_s: u64 = status.bytes_per_s_max,
+        eta_ms: Option<u64> = status.eta_ms,
+        next_at: Option<String> = timestamp(status.next_at_ms),
+        notes: Vec<String> = status.notes.clone(),
     }
 }
 
@@ -57,83 +38,47 @@ fn state_name(state: CareState) -> &'static str {
     }
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct ScrubRow {
-    #[serde(flatten)]
-    common: MaintenanceRow,
-    done_chunks: Option<u64>,
-    total_chunks: u64,
-    damaged_found: Option<u64>,
-    damaged: u64,
-    last: Option<ScrubRunRow>,
-}
-
-#[derive(Debug, Serialize)]
-struct ScrubRunRow {
-    began_at: Option<String>,
-    ended_at: Option<String>,
-    chunks: u64,
-    bytes: u64,
-    damaged: u64,
-    whole: bool,
-}
-
-impl ScrubRow {
-    pub(crate) fn new(status: &v1::CareStatus, node: NodeId) -> Self {
-        let last = status.last.as_ref().map(|last| ScrubRunRow {
-            began_at: timestamp(last.began_at_ms),
-            ended_at: timestamp(last.ended_at_ms),
-            chunks: last.chunks,
-            bytes: last.bytes,
-            damaged: last.damaged,
-            whole: last.whole,
-        });
-        Self {
-            common: MaintenanceRow::new(status, node),
-            done_chunks: status.run.as_ref().map(|_| status.chunks_done),
-            total_chunks: status.chunks_total,
-            damaged_found: status.run.as_ref().map(|run| run.damaged),
-            damaged: status.damaged,
-            last,
-        }
+row! {
+    pub(crate) struct ScrubRow(status: &v1::CareStatus, node: NodeId) {
+        #[serde(flatten)]
+        common: MaintenanceRow = MaintenanceRow::new(status, node),
+        done_chunks: Option<u64> = status.run.as_ref().map(|_| status.chunks_done),
+        total_chunks: u64 = status.chunks_total,
+        damaged_found: Option<u64> = status.run.as_ref().map(|run| run.damaged),
+        damaged: u64 = status.damaged,
+        last: Option<ScrubRunRow> = status.last.as_ref().map(ScrubRunRow::new),
     }
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct CompactionRow {
-    #[serde(flatten)]
-    common: MaintenanceRow,
-    superblock: Option<u32>,
-    run: Option<CompactionRunRow>,
-    last: Option<CompactionRunRow>,
+row! {
+    struct ScrubRunRow(run: &v1::CareRun) {
+        began_at: Option<String> = timestamp(run.began_at_ms),
+        ended_at: Option<String> = timestamp(run.ended_at_ms),
+        chunks: u64 = run.chunks,
+        bytes: u64 = run.bytes,
+        damaged: u64 = run.damaged,
+        whole: bool = run.whole,
+    }
 }
 
-#[derive(Debug, Serialize)]
-struct CompactionRunRow {
-    began_at: Option<String>,
-    ended_at: Option<String>,
-    superblocks: u64,
-    moved_bytes: u64,
-    reclaimed_bytes: u64,
-    whole: bool,
+row! {
+    pub(crate) struct CompactionRow(status: &v1::CareStatus, node: NodeId) {
+        #[serde(flatten)]
+        common: MaintenanceRow = MaintenanceRow::new(status, node),
+        superblock: Option<u32> = status.superblock,
+        run: Option<CompactionRunRow> = status.run.as_ref().map(CompactionRunRow::new),
+        last: Option<CompactionRunRow> = status.last.as_ref().map(CompactionRunRow::new),
+    }
 }
 
-impl CompactionRow {
-    pub(crate) fn new(status: &v1::CareStatus, node: NodeId) -> Self {
-        let run = |run: &v1::CareRun| CompactionRunRow {
-            began_at: timestamp(run.began_at_ms),
-            ended_at: timestamp(run.ended_at_ms),
-            superblocks: run.superblocks,
-            moved_bytes: run.bytes,
-            reclaimed_bytes: run.freed_bytes,
-            whole: run.whole,
-        };
-        Self {
-            common: MaintenanceRow::new(status, node),
-            superblock: status.superblock,
-            run: status.run.as_ref().map(run),
-            last: status.last.as_ref().map(run),
-        }
+row! {
+    struct CompactionRunRow(run: &v1::CareRun) {
+        began_at: Option<String> = timestamp(run.began_at_ms),
+        ended_at: Option<String> = timestamp(run.ended_at_ms),
+        superblocks: u64 = run.superblocks,
+        moved_bytes: u64 = run.bytes,
+        reclaimed_bytes: u64 = run.freed_bytes,
+        whole: bool = run.whole,
     }
 }
 
@@ -198,25 +143,14 @@ fn show_reclaimed(row: &Value, style: &Style) -> String {
     run.map_or_else(|| human::NOTHING.to_owned(), |run| human::bytes(style, number(run, "reclaimed_bytes")))
 }
 
-/// A superblock that a compaction would remove.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct CompactionCandidateRow {
-    node: String,
-    dir: String,
-    superblock: u32,
-    move_bytes: u64,
-    free_bytes: u64,
-}
-
-impl CompactionCandidateRow {
-    pub(crate) fn new(plan: &v1::CompactPlan, node: NodeId) -> Self {
-        Self {
-            node: node.to_string(),
-            dir: DirId(plan.dir).to_string(),
-            superblock: plan.superblock,
-            move_bytes: plan.move_bytes,
-            free_bytes: plan.free_bytes,
-        }
+row! {
+    /// A superblock that a compaction would remove.
+    pub(crate) struct CompactionCandidateRow(plan: &v1::CompactPlan, node: NodeId) {
+        node: String = node.to_string(),
+        dir: String = DirId(plan.dir).to_string(),
+        superblock: u32 = plan.superblock,
+        move_bytes: u64 = plan.move_bytes,
+        free_bytes: u64 = plan.free_bytes,
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::id::JobId;
 use vs_wire::v1;
@@ -13,45 +12,26 @@ use super::{
 };
 use crate::output::{
     human::{self, comma_separated, number, text, timestamp},
-    schema::{Column, Schema, keys, keys_and},
+    schema::{Column, Schema, keys, keys_and, row},
     style::Style,
 };
 
-#[derive(Clone, Debug, Default, Serialize)]
-pub(crate) struct NodeRow {
-    id: String,
-    addr: String,
-    roles: Vec<String>,
-    zone: String,
-    state: String,
-    leader: bool,
-    disk_used_bytes: u64,
-    disk_total_bytes: u64,
-    chunks: u64,
-    /// Measured by this client; none when the node did not answer.
-    pub(crate) latency_ms: Option<u64>,
-    version: String,
-    pub(crate) weight: Option<f64>,
-    voter: bool,
-}
-
-impl NodeRow {
-    pub(crate) fn new(node: &v1::NodeInfo, latency_ms: Option<u64>) -> Self {
-        Self {
-            id: node_name(node.id),
-            addr: node.addr.clone(),
-            roles: node.roles.clone(),
-            zone: node.zone.clone(),
-            state: node.state.clone(),
-            leader: node.leader,
-            disk_used_bytes: node.disk_used_bytes,
-            disk_total_bytes: node.disk_total_bytes,
-            chunks: node.chunks,
-            latency_ms,
-            version: node.version.clone(),
-            weight: weight(node.weight_milli),
-            voter: node.voter,
-        }
+row! {
+    pub(crate) struct NodeRow(node: &v1::NodeInfo, latency_ms: Option<u64>) {
+        id: String = node_name(node.id),
+        addr: String = node.addr.clone(),
+        roles: Vec<String> = node.roles.clone(),
+        zone: String = node.zone.clone(),
+        state: String = node.state.clone(),
+        leader: bool = node.leader,
+        disk_used_bytes: u64 = node.disk_used_bytes,
+        disk_total_bytes: u64 = node.disk_total_bytes,
+        chunks: u64 = node.chunks,
+        /// Measured by this client; none when the node did not answer.
+        pub(crate) latency_ms: Option<u64> = latency_ms,
+        version: String = node.version.clone(),
+        pub(crate) weight: Option<f64> = weight(node.weight_milli),
+        voter: bool = node.voter,
     }
 }
 
@@ -72,20 +52,14 @@ pub(crate) static NODES: Schema = Schema {
     ],
 };
 
-/// All that is known of one node.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct NodeDetailRow {
-    #[serde(flatten)]
-    node: NodeRow,
-    joined_at: Option<String>,
-    heard_ms: Option<u64>,
-    member: Option<MemberRow>,
-}
-
-impl NodeDetailRow {
-    pub(crate) fn new(info: &v1::NodeInfo, latency_ms: Option<u64>, member: Option<MemberRow>) -> Self {
-        let node = NodeRow::new(info, latency_ms);
-        Self { node, joined_at: timestamp(info.joined_at_ms), heard_ms: info.heard_ms, member }
+row! {
+    /// All that is known of one node.
+    pub(crate) struct NodeDetailRow(info: &v1::NodeInfo, latency_ms: Option<u64>, member: Option<MemberRow>) {
+        #[serde(flatten)]
+        node: NodeRow = NodeRow::new(info, latency_ms),
+        joined_at: Option<String> = timestamp(info.joined_at_ms),
+        heard_ms: Option<u64> = info.heard_ms,
+        member: Option<MemberRow> = member,
     }
 }
 
@@ -101,29 +75,17 @@ pub(crate) struct MoveStats {
     pub(crate) reads_failed: Option<u64>,
 }
 
-/// A node that was added, drained or removed, and what was moved for that.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct NodeMoveRow {
-    #[serde(flatten)]
-    node: NodeRow,
-    job: Option<String>,
-    chunks_moved: u64,
-    bytes_moved: u64,
-    took_ms: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reads_failed: Option<u64>,
-}
-
-impl NodeMoveRow {
-    pub(crate) fn new(info: &v1::NodeInfo, job: Option<JobId>, moved: &MoveStats) -> Self {
-        Self {
-            node: NodeRow::new(info, None),
-            job: job.map(|job| job.to_string()),
-            chunks_moved: moved.chunks,
-            bytes_moved: moved.bytes,
-            took_ms: moved.took_ms,
-            reads_failed: moved.reads_failed,
-        }
+row! {
+    /// A node that was added, drained or removed, and what was moved for that.
+    pub(crate) struct NodeMoveRow(info: &v1::NodeInfo, job: Option<JobId>, moved: &MoveStats) {
+        #[serde(flatten)]
+        node: NodeRow = NodeRow::new(info, None),
+        job: Option<String> = job.map(|job| job.to_string()),
+        chunks_moved: u64 = moved.chunks,
+        bytes_moved: u64 = moved.bytes,
+        took_ms: u64 = moved.took_ms,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        reads_failed: Option<u64> = moved.reads_failed,
     }
 }
 
@@ -152,35 +114,27 @@ pub(crate) fn show_latency(node: &Value, _: &Style) -> String {
     }
 }
 
-/// Round trips to one node.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct PingRow {
-    pub(crate) id: String,
-    addr: String,
-    pub(crate) sent: usize,
-    pub(crate) answered: usize,
-    min_us: Option<u64>,
-    avg_us: Option<u64>,
-    max_us: Option<u64>,
-    /// The last error.
-    pub(crate) why: Option<String>,
+row! {
+    /// Round trips to one node.
+    pub(crate) struct PingRow(node: &v1::NodeInfo, sent: usize, round_trips: &[Duration], why: Option<String>) {
+        pub(crate) id: String = node_name(node.id),
+        addr: String = node.addr.clone(),
+        pub(crate) sent: usize = sent,
+        pub(crate) answered: usize = round_trips.len(),
+        min_us: Option<u64> = round_trips.iter().min().copied().map(micros),
+        avg_us: Option<u64> = average(round_trips).map(micros),
+        max_us: Option<u64> = round_trips.iter().max().copied().map(micros),
+        /// The last error.
+        pub(crate) why: Option<String> = why,
+    }
 }
 
-impl PingRow {
-    pub(crate) fn new(node: &v1::NodeInfo, sent: usize, round_trips: &[Duration], why: Option<String>) -> Self {
-        let micros = |duration: Duration| u64::try_from(duration.as_micros()).unwrap_or(u64::MAX);
-        let count = u32::try_from(round_trips.len()).unwrap_or(u32::MAX);
-        Self {
-            id: node_name(node.id),
-            addr: node.addr.clone(),
-            sent,
-            answered: round_trips.len(),
-            min_us: round_trips.iter().min().copied().map(micros),
-            avg_us: round_trips.iter().sum::<Duration>().checked_div(count).map(micros),
-            max_us: round_trips.iter().max().copied().map(micros),
-            why,
-        }
-    }
+fn micros(duration: Duration) -> u64 {
+    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
+}
+
+fn average(durations: &[Duration]) -> Option<Duration> {
+    durations.iter().sum::<Duration>().checked_div(u32::try_from(durations.len()).unwrap_or(u32::MAX))
 }
 
 pub(crate) static PINGS: Schema = Schema {

@@ -1,6 +1,5 @@
 //! What a new layout would move.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::placement::virtual_nodes;
 use vs_wire::v1::{self, NodeWish};
@@ -11,73 +10,40 @@ use super::{
 };
 use crate::output::{
     human::{self, group_digits, number},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct RebalancePlanRow {
-    epoch: u64,
-    changed: bool,
-    chunks: u64,
-    bytes: u64,
-    eta_ms: Option<u64>,
-    fits: bool,
-    why: Vec<String>,
-    nodes: Vec<PlannedNodeRow>,
-}
-
-impl From<&v1::PlanLayoutResponse> for RebalancePlanRow {
-    fn from(plan: &v1::PlanLayoutResponse) -> Self {
-        Self {
-            epoch: plan.epoch,
-            changed: plan.changed,
-            chunks: plan.chunks,
-            bytes: plan.bytes,
-            eta_ms: plan.eta_ms,
-            fits: plan.fits,
-            why: plan.why.clone(),
-            nodes: plan.nodes.iter().map(PlannedNodeRow::from).collect(),
-        }
+row! {
+    pub(crate) struct RebalancePlanRow(plan: &v1::PlanLayoutResponse) {
+        epoch: u64 = plan.epoch,
+        changed: bool = plan.changed,
+        chunks: u64 = plan.chunks,
+        bytes: u64 = plan.bytes,
+        eta_ms: Option<u64> = plan.eta_ms,
+        fits: bool = plan.fits,
+        why: Vec<String> = plan.why.clone(),
+        nodes: Vec<PlannedNodeRow> = plan.nodes.iter().map(PlannedNodeRow::new).collect(),
     }
 }
 
 pub(crate) static REBALANCE_PLAN: Schema = Schema { id: "epoch", keys: keys::<RebalancePlanRow>, columns: &[] };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct PlannedNodeRow {
-    id: String,
-    newcomer: bool,
-    zone: String,
-    wish: &'static str,
-    weight: Option<f64>,
-    virtual_nodes: u64,
-    chunks_in: u64,
-    bytes_in: u64,
-    chunks_out: u64,
-    bytes_out: u64,
-    disk_used_bytes: u64,
-    disk_used_after_bytes: u64,
-    disk_total_bytes: Option<u64>,
-}
-
-impl From<&v1::PlannedNode> for PlannedNodeRow {
-    fn from(node: &v1::PlannedNode) -> Self {
-        Self {
-            id: node_name(node.node),
-            newcomer: node.newcomer,
-            zone: node.zone.clone(),
-            wish: desired_state_name(node.wish()),
-            weight: weight(node.weight_milli),
-            virtual_nodes: planned_virtual_nodes(node),
-            chunks_in: node.chunks_in,
-            bytes_in: node.bytes_in,
-            chunks_out: node.chunks_out,
-            bytes_out: node.bytes_out,
-            disk_used_bytes: node.disk_used_bytes,
-            disk_used_after_bytes: node.disk_used_after_bytes,
-            disk_total_bytes: Some(node.disk_total_bytes).filter(|total| *total > 0),
-        }
+row! {
+    pub(crate) struct PlannedNodeRow(node: &v1::PlannedNode) {
+        id: String = node_name(node.node),
+        newcomer: bool = node.newcomer,
+        zone: String = node.zone.clone(),
+        wish: &'static str = desired_state_name(node.wish()),
+        weight: Option<f64> = weight(node.weight_milli),
+        virtual_nodes: u64 = planned_virtual_nodes(node),
+        chunks_in: u64 = node.chunks_in,
+        bytes_in: u64 = node.bytes_in,
+        chunks_out: u64 = node.chunks_out,
+        bytes_out: u64 = node.bytes_out,
+        disk_used_bytes: u64 = node.disk_used_bytes,
+        disk_used_after_bytes: u64 = node.disk_used_after_bytes,
+        disk_total_bytes: Option<u64> = Some(node.disk_total_bytes).filter(|total| *total > 0),
     }
 }
 
@@ -171,7 +137,7 @@ mod tests {
         };
         let gone = v1::PlannedNode { node: 2, wish: NodeWish::Out.into(), weight_milli: 0, ..old.clone() };
         let answer = v1::PlanLayoutResponse { nodes: vec![old, gone, new], ..v1::PlanLayoutResponse::default() };
-        let plan = RebalancePlanRow::from(&answer);
+        let plan = RebalancePlanRow::new(&answer);
         assert_keys(&REBALANCE_PLAN, &plan, "epoch changed chunks bytes eta_ms fits why nodes");
         let keys = "id newcomer zone wish weight virtual_nodes chunks_in bytes_in chunks_out bytes_out disk_used_bytes \
                     disk_used_after_bytes disk_total_bytes";

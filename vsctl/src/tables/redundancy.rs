@@ -1,6 +1,5 @@
 //! The redundancy of videos, and what each scheme costs.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
 use vs_wire::v1;
@@ -11,51 +10,29 @@ use super::{
 };
 use crate::output::{
     human::{self, text},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
-/// The current and the target redundancy of a video.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct RedundancyRow {
-    id: String,
-    title: String,
-    pub(crate) scheme: Option<String>,
-    pub(crate) wanted: Option<String>,
-    pending: Option<String>,
-    chosen: String,
-    why: Option<String>,
-    note: Option<String>,
-    views: u64,
-    age_ms: u64,
-    logical_bytes: u64,
-    physical_bytes: u64,
-    wanted_bytes: u64,
-    stand_ins: u64,
-    owed: u64,
-    asset: u64,
-}
-
-impl From<&v1::RedundancyInfo> for RedundancyRow {
-    fn from(info: &v1::RedundancyInfo) -> Self {
-        Self {
-            id: info.video.clone(),
-            title: info.title.clone(),
-            scheme: scheme_name(info.scheme),
-            wanted: scheme_name(info.wanted),
-            pending: scheme_name(info.pending),
-            chosen: info.chosen.clone(),
-            why: non_empty(&info.why),
-            note: non_empty(&info.note),
-            views: info.views,
-            age_ms: info.age_ms,
-            logical_bytes: info.logical_bytes,
-            physical_bytes: info.physical_bytes,
-            wanted_bytes: info.wanted_bytes,
-            stand_ins: info.stand_ins,
-            owed: info.owed,
-            asset: info.asset,
-        }
+row! {
+    /// The current and the target redundancy of a video.
+    pub(crate) struct RedundancyRow(info: &v1::RedundancyInfo) {
+        id: String = info.video.clone(),
+        title: String = info.title.clone(),
+        pub(crate) scheme: Option<String> = scheme_name(info.scheme),
+        pub(crate) wanted: Option<String> = scheme_name(info.wanted),
+        pending: Option<String> = scheme_name(info.pending),
+        chosen: String = info.chosen.clone(),
+        why: Option<String> = non_empty(&info.why),
+        note: Option<String> = non_empty(&info.note),
+        views: u64 = info.views,
+        age_ms: u64 = info.age_ms,
+        logical_bytes: u64 = info.logical_bytes,
+        physical_bytes: u64 = info.physical_bytes,
+        wanted_bytes: u64 = info.wanted_bytes,
+        stand_ins: u64 = info.stand_ins,
+        owed: u64 = info.owed,
+        asset: u64 = info.asset,
     }
 }
 
@@ -93,42 +70,36 @@ fn show_reason(video: &Value, _: &Style) -> String {
     text(video, if video["note"].is_string() { "note" } else { "why" })
 }
 
-/// What a scheme costs by calculation, and in this library.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct EfficiencyRow {
-    mode: String,
-    overhead: f64,
-    chunk_bytes: u64,
-    losses_tolerated: u8,
-    videos: u64,
-    logical_bytes: u64,
-    physical_bytes: u64,
-    ratio: Option<f64>,
+row! {
+    /// What a scheme costs by calculation, and in this library.
+    pub(crate) struct EfficiencyRow(scheme: Scheme, videos: u64, logical_bytes: u64, physical_bytes: u64) {
+        mode: String = scheme.to_string(),
+        overhead: f64 = overhead(scheme),
+        chunk_bytes: u64 = stored_chunk_bytes(scheme),
+        losses_tolerated: u8 = losses_tolerated(scheme),
+        videos: u64 = videos,
+        logical_bytes: u64 = logical_bytes,
+        physical_bytes: u64 = physical_bytes,
+        ratio: Option<f64> = (logical_bytes > 0).then(|| share(physical_bytes, logical_bytes)),
+    }
 }
 
-impl EfficiencyRow {
-    pub(crate) fn new(scheme: Scheme, videos: u64, logical_bytes: u64, physical_bytes: u64) -> Self {
-        let (overhead, losses_tolerated) = match scheme {
-            Scheme::Replicate(n) => (f64::from(n), n.saturating_sub(1)),
-            Scheme::Erasure { data, parity } => (f64::from(data + parity) / f64::from(data.max(1)), parity),
-        };
-        #[allow(
-            clippy::cast_precision_loss,
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "small"
-        )]
-        let chunk_bytes = (CHUNK_BYTES_MAX as f64 * overhead) as u64;
-        Self {
-            mode: scheme.to_string(),
-            overhead,
-            chunk_bytes,
-            losses_tolerated,
-            videos,
-            logical_bytes,
-            physical_bytes,
-            ratio: (logical_bytes > 0).then(|| share(physical_bytes, logical_bytes)),
-        }
+fn overhead(scheme: Scheme) -> f64 {
+    match scheme {
+        Scheme::Replicate(n) => f64::from(n),
+        Scheme::Erasure { data, parity } => f64::from(data + parity) / f64::from(data.max(1)),
+    }
+}
+
+#[allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "small")]
+fn stored_chunk_bytes(scheme: Scheme) -> u64 {
+    (CHUNK_BYTES_MAX as f64 * overhead(scheme)) as u64
+}
+
+fn losses_tolerated(scheme: Scheme) -> u8 {
+    match scheme {
+        Scheme::Replicate(n) => n.saturating_sub(1),
+        Scheme::Erasure { parity, .. } => parity,
     }
 }
 
@@ -183,7 +154,7 @@ mod tests {
             ..kept.clone()
         };
         let pending = v1::RedundancyInfo { pending: Some(scheme_to_wire(ERASURE)), ..kept.clone() };
-        let rows = [kept, deferred, pending].map(|info| RedundancyRow::from(&info));
+        let rows = [kept, deferred, pending].map(|info| RedundancyRow::new(&info));
         let keys = "id title scheme wanted pending chosen why note views age_ms logical_bytes physical_bytes wanted_bytes \
                     stand_ins owed asset";
         assert_keys(&REDUNDANCIES, &rows[0], keys);

@@ -31,8 +31,8 @@ enum Numbers {
     Other { value: u64, default: u64, min: u64, max: u64 },
 }
 
-impl From<&v1::Setting> for SettingRow {
-    fn from(setting: &v1::Setting) -> Self {
+impl SettingRow {
+    pub(crate) fn new(setting: &v1::Setting) -> Self {
         let v1::Setting { value, default, min, max, .. } = *setting;
         let numbers = match setting.unit.as_str() {
             MILLISECONDS => Numbers::Duration { value_ms: value, default_ms: default, min_ms: min, max_ms: max },
@@ -98,7 +98,7 @@ mod tests {
     fn values_are_shown_in_the_unit_they_are_set_in() {
         let with = |name: &str, value, unit: &str| {
             let (name, unit) = (name.to_owned(), unit.to_owned());
-            SettingRow::from(&v1::Setting { name, value, default: value, unit, ..v1::Setting::default() })
+            SettingRow::new(&v1::Setting { name, value, default: value, unit, ..v1::Setting::default() })
         };
         let rows = [
             with("trash.keep", 7 * 86_400_000, "ms"),

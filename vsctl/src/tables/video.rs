@@ -1,6 +1,5 @@
 //! Videos and uploads.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_client::cli::OutputFormat;
 use vs_wire::v1::{self, SessionState, VideoStatus};
@@ -8,7 +7,7 @@ use vs_wire::v1::{self, SessionState, VideoStatus};
 use super::values::{node_name, non_empty, scheme_name};
 use crate::output::{
     human::{self, number, text, timestamp},
-    schema::{Column, Schema, keys},
+    schema::{Column, Schema, keys, row},
     style::Style,
 };
 
@@ -29,47 +28,27 @@ pub(crate) fn status_name(status: VideoStatus) -> &'static str {
 pub(crate) const STATUSES: [VideoStatus; 5] =
     [VideoStatus::Uploading, VideoStatus::Processing, VideoStatus::Ready, VideoStatus::Failed, VideoStatus::Trashed];
 
-/// What `ls` and `show` both tell of a video.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct VideoSummary {
-    id: String,
-    title: String,
-    status: &'static str,
-    duration_ms: u64,
-    views: u64,
-    scheme: Option<String>,
-    logical_bytes: u64,
-    physical_bytes: u64,
-    created_at: Option<String>,
-}
-
-impl From<&v1::Video> for VideoSummary {
-    fn from(video: &v1::Video) -> Self {
-        Self {
-            id: video.id.clone(),
-            title: video.title.clone(),
-            status: status_name(video.status()),
-            duration_ms: video.duration_ms,
-            views: video.views,
-            scheme: scheme_name(video.scheme),
-            logical_bytes: video.logical_bytes,
-            physical_bytes: video.physical_bytes,
-            created_at: timestamp(video.created_at_ms),
-        }
+row! {
+    /// What `ls` and `show` both tell of a video.
+    pub(crate) struct VideoSummary(video: &v1::Video) {
+        id: String = video.id.clone(),
+        title: String = video.title.clone(),
+        status: &'static str = status_name(video.status()),
+        duration_ms: u64 = video.duration_ms,
+        views: u64 = video.views,
+        scheme: Option<String> = scheme_name(video.scheme),
+        logical_bytes: u64 = video.logical_bytes,
+        physical_bytes: u64 = video.physical_bytes,
+        created_at: Option<String> = timestamp(video.created_at_ms),
     }
 }
 
-/// A video in a list.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct VideoRow {
-    #[serde(flatten)]
-    summary: VideoSummary,
-    tracks: u32,
-}
-
-impl From<&v1::Video> for VideoRow {
-    fn from(video: &v1::Video) -> Self {
-        Self { summary: VideoSummary::from(video), tracks: video.tracks }
+row! {
+    /// A video in a list.
+    pub(crate) struct VideoRow(video: &v1::Video) {
+        #[serde(flatten)]
+        summary: VideoSummary = VideoSummary::new(video),
+        tracks: u32 = video.tracks,
     }
 }
 
@@ -114,42 +93,26 @@ pub(crate) fn session_state_name(state: SessionState) -> &'static str {
     }
 }
 
-/// An upload in flight, or a finished one.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct SessionRow {
-    id: String,
-    state: &'static str,
-    file_name: String,
-    title: String,
-    size_bytes: Option<u64>,
-    durable_bytes: u64,
-    video_id: Option<String>,
-    node: String,
-    created_at: Option<String>,
-    expires_at: Option<String>,
-    code: Option<String>,
-    error: Option<String>,
+row! {
+    /// An upload in flight, or a finished one.
+    pub(crate) struct SessionRow(session: &v1::Session) {
+        id: String = session.upload.clone(),
+        state: &'static str = session_state_name(session.state()),
+        file_name: String = session.file_name.clone(),
+        title: String = session.title.clone(),
+        size_bytes: Option<u64> = Some(session.size).filter(|size| *size > 0),
+        durable_bytes: u64 = session.durable_offset,
+        video_id: Option<String> = non_empty(&session.video),
+        node: String = node_name(session.node),
+        created_at: Option<String> = timestamp(session.created_at_ms),
+        expires_at: Option<String> = timestamp(session.expires_at_ms),
+        code: Option<String> = session.failure.as_ref().map(|failure| failure.code.clone()),
+        error: Option<String> = session.failure.as_ref().map(error_text),
+    }
 }
 
-impl From<&v1::Session> for SessionRow {
-    fn from(session: &v1::Session) -> Self {
-        let failure = session.failure.as_ref();
-        let error = |failure: &v1::Failure| [&[failure.what.clone()], failure.why.as_slice()].concat().join(": ");
-        Self {
-            id: session.upload.clone(),
-            state: session_state_name(session.state()),
-            file_name: session.file_name.clone(),
-            title: session.title.clone(),
-            size_bytes: Some(session.size).filter(|size| *size > 0),
-            durable_bytes: session.durable_offset,
-            video_id: non_empty(&session.video),
-            node: node_name(session.node),
-            created_at: timestamp(session.created_at_ms),
-            expires_at: timestamp(session.expires_at_ms),
-            code: failure.map(|failure| failure.code.clone()),
-            error: failure.map(error),
-        }
-    }
+fn error_text(failure: &v1::Failure) -> String {
+    [std::slice::from_ref(&failure.what), &failure.why].concat().join(": ")
 }
 
 pub(crate) static SESSIONS: Schema = Schema {
@@ -203,7 +166,7 @@ mod tests {
             scheme: None,
             ..plain.clone()
         };
-        [plain, hostile].iter().map(VideoRow::from).collect()
+        [plain, hostile].iter().map(VideoRow::new).collect()
     }
 
     #[test]

@@ -382,7 +382,7 @@ impl ChaosRun<'_> {
             films_acknowledged: oracle.videos.len(),
             films_intact: oracle.videos.len().saturating_sub(lost_videos),
             nodes_ended: exited_nodes,
-            promises: verdicts.iter().map(GuaranteeRow::from).collect(),
+            promises: verdicts.iter().map(GuaranteeRow::new).collect(),
             repeat: self.args.repro_command(seed),
         }
     }

@@ -177,7 +177,7 @@ fn report(failovers: &[Failover], fault: LeaderFault, verdict: &Verdict) -> Fail
         write_ms_max: write.1,
         read_ms_median: read.0,
         read_ms_max: read.1,
-        promises: vec![GuaranteeRow::from(verdict)],
+        promises: vec![GuaranteeRow::new(verdict)],
     }
 }
 

@@ -63,6 +63,12 @@ pub(crate) struct OperationCounts {
     pub(crate) unknown: u64,
 }
 
+impl OperationCounts {
+    pub(crate) fn total(&self) -> u64 {
+        self.acknowledged + self.failed + self.unknown
+    }
+}
+
 /// A video whose upload was acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct AcknowledgedVideo {

@@ -10,7 +10,7 @@ use vs_core::{
 };
 
 use super::{
-    oracle::{Operation, OperationCounts, Oracle},
+    oracle::{Operation, Oracle},
     schedule::PlannedFault,
     verdict::{FaultOutcome, MinorityProbe, Verdict, all_held},
 };
@@ -19,30 +19,19 @@ use crate::{
     output::{
         self,
         human::{self, display_value, number, text},
-        schema::{Column, Schema, keys},
+        schema::{Column, Schema, keys, row},
         style::Style,
     },
 };
 
-/// A fault that a dry run shows.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct PlannedFaultRow {
-    fault: String,
-    nodes: Vec<String>,
-    or_leader: bool,
-    what: String,
-    lasts_ms: u64,
-}
-
-impl PlannedFaultRow {
-    pub(crate) fn new(fault: &PlannedFault, nodes: Vec<String>) -> Self {
-        Self {
-            fault: fault.kind.to_string(),
-            nodes,
-            or_leader: fault.targets_leader,
-            what: fault.describe(),
-            lasts_ms: millis(fault.duration),
-        }
+row! {
+    /// A fault that a dry run shows.
+    pub(crate) struct PlannedFaultRow(fault: &PlannedFault, nodes: Vec<String>) {
+        fault: String = fault.kind.to_string(),
+        nodes: Vec<String> = nodes,
+        or_leader: bool = fault.targets_leader,
+        what: String = fault.describe(),
+        lasts_ms: u64 = millis(fault.duration),
     }
 }
 
@@ -68,58 +57,36 @@ pub(crate) struct FaultRecord {
     pub(crate) outcome: FaultOutcome,
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct FaultRow {
-    at_ms: u64,
-    fault: String,
-    nodes: Vec<String>,
-    leader: Option<String>,
-    what: String,
-    notes: Vec<String>,
-    lasted_ms: u64,
-    mended_ms: Option<u64>,
-    write_pause_ms: u64,
-    read_pause_ms: u64,
-    chunk_pause_ms: u64,
-    minority: Vec<MinorityRow>,
-}
-
-#[derive(Debug, Serialize)]
-struct MinorityRow {
-    node: String,
-    gives_chunks: Option<bool>,
-    reads_stale: bool,
-    refuses_writes: bool,
-    said: Vec<String>,
-}
-
-impl FaultRow {
-    pub(crate) fn new(record: &FaultRecord, oracle: &Oracle) -> Self {
-        let outcome = &record.outcome;
-        let (from, to) = outcome.span();
-        let pause_ms = |op| millis(oracle.longest_pause(op, from, to));
-        let minority = |probe: &MinorityProbe| MinorityRow {
-            node: probe.node.clone(),
-            gives_chunks: probe.serves_chunks,
-            reads_stale: probe.reads_stale,
-            refuses_writes: probe.refuses_writes,
-            said: probe.errors.clone(),
-        };
-        Self {
-            at_ms: millis(outcome.began),
-            fault: outcome.kind.to_string(),
-            nodes: record.nodes.clone(),
-            leader: record.leader.clone(),
-            what: record.details.clone(),
-            notes: record.notes.clone(),
-            lasted_ms: millis(outcome.cleared_at.saturating_sub(outcome.began)),
-            mended_ms: outcome.recovered_after.map(millis),
-            write_pause_ms: pause_ms(Operation::Write),
-            read_pause_ms: pause_ms(Operation::Read),
-            chunk_pause_ms: pause_ms(Operation::Chunk),
-            minority: outcome.minority.iter().map(minority).collect(),
-        }
+row! {
+    pub(crate) struct FaultRow(record: &FaultRecord, oracle: &Oracle) {
+        at_ms: u64 = millis(record.outcome.began),
+        fault: String = record.outcome.kind.to_string(),
+        nodes: Vec<String> = record.nodes.clone(),
+        leader: Option<String> = record.leader.clone(),
+        what: String = record.details.clone(),
+        notes: Vec<String> = record.notes.clone(),
+        lasted_ms: u64 = millis(record.outcome.cleared_at.saturating_sub(record.outcome.began)),
+        mended_ms: Option<u64> = record.outcome.recovered_after.map(millis),
+        write_pause_ms: u64 = pause_ms(Operation::Write, record, oracle),
+        read_pause_ms: u64 = pause_ms(Operation::Read, record, oracle),
+        chunk_pause_ms: u64 = pause_ms(Operation::Chunk, record, oracle),
+        minority: Vec<MinorityRow> = record.outcome.minority.iter().map(MinorityRow::new).collect(),
     }
+}
+
+row! {
+    struct MinorityRow(probe: &MinorityProbe) {
+        node: String = probe.node.clone(),
+        gives_chunks: Option<bool> = probe.serves_chunks,
+        reads_stale: bool = probe.reads_stale,
+        refuses_writes: bool = probe.refuses_writes,
+        said: Vec<String> = probe.errors.clone(),
+    }
+}
+
+fn pause_ms(op: Operation, record: &FaultRecord, oracle: &Oracle) -> u64 {
+    let (from, to) = record.outcome.span();
+    millis(oracle.longest_pause(op, from, to))
 }
 
 static FAULTS: Schema = Schema {
@@ -138,27 +105,14 @@ static FAULTS: Schema = Schema {
     ],
 };
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct OperationRow {
-    operation: String,
-    tried: u64,
-    acknowledged: u64,
-    failed: u64,
-    unknown: u64,
-    longest_pause_ms: u64,
-}
-
-impl OperationRow {
-    pub(crate) fn new(op: Operation, oracle: &Oracle, until: Duration) -> Self {
-        let OperationCounts { acknowledged, failed, unknown } = oracle.count(op);
-        Self {
-            operation: op.to_string(),
-            tried: acknowledged + failed + unknown,
-            acknowledged,
-            failed,
-            unknown,
-            longest_pause_ms: millis(oracle.longest_pause(op, Duration::ZERO, until)),
-        }
+row! {
+    pub(crate) struct OperationRow(op: Operation, oracle: &Oracle, until: Duration) {
+        operation: String = op.to_string(),
+        tried: u64 = oracle.count(op).total(),
+        acknowledged: u64 = oracle.count(op).acknowledged,
+        failed: u64 = oracle.count(op).failed,
+        unknown: u64 = oracle.count(op).unknown,
+        longest_pause_ms: u64 = millis(oracle.longest_pause(op, Duration::ZERO, until)),
     }
 }
 
@@ -176,18 +130,13 @@ static OPERATIONS: Schema = Schema {
     ],
 };
 
-/// Whether a guarantee held, and how it was violated.
-#[derive(Debug, Serialize)]
-pub(crate) struct GuaranteeRow {
-    id: &'static str,
-    promise: &'static str,
-    held: Option<bool>,
-    why: Vec<String>,
-}
-
-impl From<&Verdict> for GuaranteeRow {
-    fn from(verdict: &Verdict) -> Self {
-        Self { id: verdict.id, promise: verdict.promise, held: verdict.held, why: verdict.why.clone() }
+row! {
+    /// Whether a guarantee held, and how it was violated.
+    pub(crate) struct GuaranteeRow(verdict: &Verdict) {
+        id: &'static str = verdict.id,
+        promise: &'static str = verdict.promise,
+        held: Option<bool> = verdict.held,
+        why: Vec<String> = verdict.why.clone(),
     }
 }
 
@@ -404,7 +353,7 @@ mod tests {
             films_acknowledged: 3,
             films_intact: 3,
             nodes_ended: Vec::new(),
-            promises: verdicts.iter().map(GuaranteeRow::from).collect(),
+            promises: verdicts.iter().map(GuaranteeRow::new).collect(),
             repeat: "vsctl lab chaos --seed 7".to_owned(),
         };
         let keys = "outcome seed nodes lasted_ms faults operations films_acknowledged films_intact nodes_ended promises \
@@ -452,7 +401,7 @@ again: vsctl lab chaos --seed 7
         let report = ChaosReport {
             faults: faults.map(|fault| FaultRow::new(&record(fault), &oracle)).collect(),
             operations: Operation::ALL.map(|op| OperationRow::new(op, &oracle, Duration::from_secs(3_600))).into(),
-            promises: check_guarantees(&evidence).iter().map(GuaranteeRow::from).collect(),
+            promises: check_guarantees(&evidence).iter().map(GuaranteeRow::new).collect(),
             ..ChaosReport::default()
         };
         let shown = render(&report);

@@ -63,7 +63,7 @@ pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
     let mut chunks = locate_chunks(&manifest, args, app).await?;
     chunks.retain(|chunk| hashes.as_ref().is_none_or(|hashes| hashes.contains(&chunk.hash)));
     let exit = if args.check { check(manifest.asset, &mut chunks, app).await? } else { Exit::Ok };
-    let rows: Vec<_> = chunks.iter().map(ChunkLocationRow::from).collect();
+    let rows: Vec<_> = chunks.iter().map(ChunkLocationRow::new).collect();
     output::list(&app.style, &CHUNK_LOCATIONS, &rows, None)?;
     let misplaced = chunks.iter().filter(|chunk| !is_on_expected_nodes(chunk)).count();
     if args.check {

@@ -224,7 +224,7 @@ mod tests {
     use crate::tables::video::VideoRow;
 
     fn row(video: &v1::Video) -> Value {
-        serde_json::to_value(VideoRow::from(video)).unwrap()
+        serde_json::to_value(VideoRow::new(video)).unwrap()
     }
 
     fn video(title: &str, status: VideoStatus, views: u64, created_at_ms: u64) -> v1::Video {

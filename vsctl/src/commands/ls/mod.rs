@@ -185,7 +185,7 @@ impl Query {
 
     /// The rows to list, each with its position on the page.
     fn matching<'a>(&'a self, videos: &'a [v1::Video]) -> impl Iterator<Item = (usize, Value)> + 'a {
-        let row = |video| serde_json::to_value(VideoRow::from(video)).unwrap_or_default();
+        let row = |video| serde_json::to_value(VideoRow::new(video)).unwrap_or_default();
         let rows = videos.iter().enumerate().map(move |(no, video)| (no, video, row(video)));
         rows.filter(|(_, video, row)| self.filter.matches(video, row)).map(|(no, _, row)| (no, row))
     }

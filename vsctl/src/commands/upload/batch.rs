@@ -114,7 +114,7 @@ impl Batch {
 
     /// Reports the outcome of one file at once.
     fn report(&self, outcome: &UploadOutcome, total: usize, app: &App) -> anyhow::Result<()> {
-        let row = UploadOutcomeRow::from(outcome);
+        let row = UploadOutcomeRow::new(outcome);
         if let (Some(file), Some(id)) = (&self.id_file, &row.video_id) {
             let mut file = file.lock().map_err(|_| Failure::new(ErrorCode::Internal, "the id file is locked"))?;
             writeln!(file, "{id}")
@@ -161,7 +161,7 @@ impl Batch {
 
 impl BatchResult {
     fn add(&mut self, outcome: UploadOutcome) {
-        self.rows.push(UploadOutcomeRow::from(&outcome));
+        self.rows.push(UploadOutcomeRow::new(&outcome));
         match outcome.failure {
             Some(failure) => {
                 self.failed += 1;

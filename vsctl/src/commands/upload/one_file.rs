@@ -2,7 +2,6 @@
 
 use std::io;
 
-use serde::Serialize;
 use vs_client::cli::config_file;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -24,7 +23,7 @@ use crate::{
     output::{
         human,
         progress::{ProgressReporter, ProgressTask},
-        schema::{Column, Schema, keys},
+        schema::{Column, Schema, keys, row},
         style::Style,
     },
     tables::{values::non_empty, video::short_id},
@@ -221,30 +220,16 @@ impl UploadOutcome {
     }
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct UploadOutcomeRow {
-    path: String,
-    pub(crate) status: Option<&'static str>,
-    pub(crate) video_id: Option<String>,
-    bytes: u64,
-    sha256: Option<String>,
-    deduplicated: bool,
-    code: Option<&'static str>,
-    error: Option<String>,
-}
-
-impl From<&UploadOutcome> for UploadOutcomeRow {
-    fn from(outcome: &UploadOutcome) -> Self {
-        Self {
-            path: outcome.path.clone(),
-            status: outcome.status(),
-            video_id: outcome.video_id(),
-            bytes: outcome.bytes,
-            sha256: outcome.sha256.clone(),
-            deduplicated: outcome.session.as_ref().is_some_and(|session| session.deduplicated),
-            code: outcome.failure.as_ref().map(|failure| failure.code.name()),
-            error: outcome.failure.as_ref().map(ToString::to_string),
-        }
+row! {
+    pub(crate) struct UploadOutcomeRow(outcome: &UploadOutcome) {
+        path: String = outcome.path.clone(),
+        pub(crate) status: Option<&'static str> = outcome.status(),
+        pub(crate) video_id: Option<String> = outcome.video_id(),
+        bytes: u64 = outcome.bytes,
+        sha256: Option<String> = outcome.sha256.clone(),
+        deduplicated: bool = outcome.session.as_ref().is_some_and(|session| session.deduplicated),
+        code: Option<&'static str> = outcome.failure.as_ref().map(|failure| failure.code.name()),
+        error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
     }
 }
 
@@ -296,7 +281,7 @@ mod tests {
 
     #[test]
     fn an_object_a_file() {
-        let row = |state| UploadOutcomeRow::from(&outcome(state));
+        let row = |state| UploadOutcomeRow::new(&outcome(state));
         let keys = "path status video_id bytes sha256 deduplicated code error";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [

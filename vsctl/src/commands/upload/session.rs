@@ -99,7 +99,7 @@ pub(crate) async fn run(command: SessionCommand, app: &App) -> anyhow::Result<Ex
 
 async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     SESSIONS.check(&app.style)?;
-    let rows: Vec<_> = fetch_sessions(args.all, app).await?.iter().map(SessionRow::from).collect();
+    let rows: Vec<_> = fetch_sessions(args.all, app).await?.iter().map(SessionRow::new).collect();
     output::list(&app.style, &SESSIONS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
         app.print_message("no uploads in flight");
@@ -184,7 +184,7 @@ async fn cancel(args: CancelArgs, app: &App) -> anyhow::Result<Exit> {
         let upload = format!("the upload of {}  {}", sanitize(&session.file_name), short_id(&session.upload));
         app.print_change(&format!("cancel {upload}"), &format!("cancelled {upload}"));
     } else {
-        output::item(&app.style, &SESSIONS, &SessionRow::from(&session), |_, _| String::new())?;
+        output::item(&app.style, &SESSIONS, &SessionRow::new(&session), |_, _| String::new())?;
     }
     Ok(Exit::Ok)
 }
