@@ -259,13 +259,13 @@ fn a_small_disk_gets_less_weight_by_itself() {
         library.fill(&cluster, percent);
     }
     let (is_stopped, uploads) = (AtomicBool::new(false), AtomicU64::new(0));
-    let (uploader, work) = (tools.other_user("uploader"), cluster.work_dir());
+    let (uploader, work_dir) = (tools.other_user("uploader"), cluster.work_dir());
     let uploaded = thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let uploaded = scope.spawn(|| {
             let mut videos = Vec::new();
             repeat(&is_stopped, &uploads, |count| {
-                let path = numbered(Clip::Short, count, &work);
+                let path = numbered(Clip::Short, count, &work_dir);
                 videos.push(Video::store(&uploader, &path, &["--redundancy", REPLICATED.0]));
                 thread::sleep(PAUSE);
             })();

@@ -124,10 +124,10 @@ fn assert_shows(tools: &Tools, expected: &Value) {
 
 /// Requires that every video downloads and plays as before.
 #[track_caller]
-fn assert_reads(tools: &Tools, expected: &Value, work: &Path) {
+fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
     for video in videos(expected, "ready") {
         let id = text(&video["shown"]["id"]);
-        assert_eq!(tools.download(id, &work.join("back")), video["shown"]["sha256"]);
+        assert_eq!(tools.download(id, &work_dir.join("back")), video["shown"]["sha256"]);
         let report = tools.vsplay(&[id, "--headless", "--no-clock", "--report", "-"]).ok().json();
         assert_eq!(with_keys_of(&report["tracks"], &video["played"]), video["played"]);
     }
@@ -135,14 +135,14 @@ fn assert_reads(tools: &Tools, expected: &Value, work: &Path) {
 
 /// Restores the videos in the trash and uploads another one. Returns the ids of all videos.
 #[track_caller]
-fn restore_and_upload(tools: &Tools, expected: &Value, work: &Path) -> Vec<String> {
+fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<String> {
     for shown in videos(expected, "trashed").iter().map(|video| &video["shown"]) {
         let id = text(&shown["id"]);
         let _ = tools.vsctl(&["video", "restore", id]).ok();
         assert_eq!(tools.show(id)["status"], "ready");
-        assert_eq!(tools.download(id, &work.join("back")), shown["sha256"]);
+        assert_eq!(tools.download(id, &work_dir.join("back")), shown["sha256"]);
     }
-    let another = Video::store(tools, &numbered(Clip::Short, 1, work), &[]);
+    let another = Video::store(tools, &numbered(Clip::Short, 1, work_dir), &[]);
     another.assert_reads(tools);
     let stored = items(&expected["videos"]).iter().map(|video| text(&video["shown"]["id"]).to_owned());
     stored.chain([another.id]).collect()
@@ -155,10 +155,10 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
         let mut cluster = Cluster::start_with(1, &[], |_, node| {
             fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
         });
-        let (tools, work) = (cluster.tools(0).clone(), cluster.work_dir());
+        let (tools, work_dir) = (cluster.tools(0).clone(), cluster.work_dir());
         assert_shows(&tools, &expected);
-        assert_reads(&tools, &expected, &work);
-        let _ = restore_and_upload(&tools, &expected, &work);
+        assert_reads(&tools, &expected, &work_dir);
+        let _ = restore_and_upload(&tools, &expected, &work_dir);
         assert_stops_clean(cluster.node_mut(0));
     }
 }
@@ -169,10 +169,10 @@ fn a_stored_cluster_can_be_opened_and_extended() {
     for fixture in fixtures() {
         let (stored, expected) = unpack(&fixture, "five-nodes");
         let Some(mut nodes) = nodes(&stored, &expected) else { continue };
-        let (tools, work) = (start(&mut nodes), nodes[0].work_dir());
+        let (tools, work_dir) = (start(&mut nodes), nodes[0].work_dir());
         assert_shows(&tools, &expected);
-        assert_reads(&tools, &expected, &work);
-        await_ids_healthy(&tools, &restore_and_upload(&tools, &expected, &work), |_| true);
+        assert_reads(&tools, &expected, &work_dir);
+        await_ids_healthy(&tools, &restore_and_upload(&tools, &expected, &work_dir), |_| true);
         let _ = tools.vsctl(&["cluster", "verify"]).ok();
         nodes.iter_mut().for_each(assert_stops_clean);
     }

@@ -79,7 +79,7 @@ impl Services {
             return Ok(v1::DrainNodeResponse { node: Some(info), changed: previous.is_some(), job });
         }
         drop(state);
-        let command = Command::NodeSetDesiredState { node, wish: desired_state };
+        let command = Command::NodeSetDesiredState { node, desired_state };
         if desired_state == DesiredState::Draining {
             self.meta.dry_run(command.clone()).await?.into_result()?;
             self.check_fits(node, v1::NodeWish::Draining).await?;
@@ -130,7 +130,7 @@ impl Services {
                 .hint(format!("vsctl node rm {node} --lost")));
             }
             Ok(_) | Err(_) => {
-                let desired_state = Command::NodeSetDesiredState { node, wish: DesiredState::Out };
+                let desired_state = Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
                 self.meta.dry_run(desired_state.clone()).await?.into_result()?;
                 self.check_fits(node, v1::NodeWish::Out).await?;
                 desired_state

@@ -107,7 +107,7 @@ mod tests {
             ClusterNode { disk_available_bytes: Some(1), ..node(9, "up", 960) },
             ClusterNode { disk_available_bytes: Some(0), ..node(10, "up", 670) },
         ];
-        let picture = ClusterView { nodes, ..ClusterView::default() };
+        let cluster = ClusterView { nodes, ..ClusterView::default() };
         let expected = [
             NodeState::Up,
             NodeState::Full,
@@ -121,7 +121,7 @@ mod tests {
             NodeState::Full,
             NodeState::Up,
         ];
-        assert_eq!((1..=11).map(|id| picture.target_state(NodeId(id))).collect::<Vec<_>>(), expected);
+        assert_eq!((1..=11).map(|id| cluster.target_state(NodeId(id))).collect::<Vec<_>>(), expected);
     }
 }
 
@@ -153,8 +153,8 @@ impl DiskUsage {
     /// What the disks may hold before the node refuses chunks.
     #[must_use]
     pub fn limit_bytes(self) -> u64 {
-        let told = self.reported_available_bytes.map(|room| self.used_bytes.saturating_add(room));
-        told.unwrap_or_else(|| self.usual_limit_bytes())
+        let limit = self.reported_available_bytes.map(|room| self.used_bytes.saturating_add(room));
+        limit.unwrap_or_else(|| self.usual_limit_bytes())
     }
 
     #[must_use]

@@ -48,16 +48,16 @@ const RETRY_MAX: Duration = Duration::from_secs(5);
 /// # Errors
 /// When it fails for good, or for too long.
 pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
-    shell: &impl NodeHost,
+    host: &impl NodeHost,
     step: impl Fn() -> F,
 ) -> Result<T, Failure> {
-    let started = shell.now();
+    let started = host.now();
     let mut wait = RETRY_MIN;
     loop {
         match step().await {
-            Err(failure) if failure.code.is_retryable() && shell.now().saturating_sub(started) < RETRY_BUDGET => {
-                shell.on_event(RepairEvent::UploadStepRetried(&failure));
-                shell.sleep(wait).await;
+            Err(failure) if failure.code.is_retryable() && host.now().saturating_sub(started) < RETRY_BUDGET => {
+                host.on_event(RepairEvent::UploadStepRetried(&failure));
+                host.sleep(wait).await;
                 wait = (wait * 2).min(RETRY_MAX);
             }
             ended => return ended,
@@ -71,7 +71,7 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
 /// # Errors
 /// When there is no quorum. Some members may be stored all the same.
 pub async fn store_group<S: NodeHost>(
-    shell: &S,
+    host: &S,
     asset: AssetId,
     group: &ChunkGroup,
     members: &[Bytes],
@@ -80,18 +80,18 @@ pub async fn store_group<S: NodeHost>(
     if injected!(CommitBeforeWrite) {
         return Ok(Vec::new());
     }
-    let started = shell.now();
-    let elapsed = || shell.now().saturating_sub(started);
+    let started = host.now();
+    let elapsed = || host.now().saturating_sub(started);
     // without the current layout there are fewer handoff nodes
-    let current = shell.layouts().current(&shell.local_state().view()).ok().flatten();
+    let current = host.layouts().current(&host.local_state().view()).ok().flatten();
     let mut writing = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
     let mut open = FuturesUnordered::new();
     loop {
-        let picture = shell.cluster_view();
-        let until = match writing.next(elapsed(), |node| picture.target_state(node)) {
+        let cluster = host.cluster_view();
+        let until = match writing.next(elapsed(), |node| cluster.target_state(node)) {
             WriteStep::Wait { puts, until } => {
                 let put = |MemberPut { node, member }| {
-                    put_on(shell, node, asset, group.members[member].hash, members[member].clone())
+                    put_on(host, node, asset, group.members[member].hash, members[member].clone())
                 };
                 open.extend(puts.into_iter().map(put));
                 until
@@ -99,7 +99,7 @@ pub async fn store_group<S: NodeHost>(
             WriteStep::Stored { displaced } => return Ok(displaced),
             WriteStep::Failed(shortfall) => return Err(shortfall.into()),
         };
-        let slept = pin!(shell.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
+        let slept = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
         if open.is_empty() {
             slept.await;
         } else if let Either::Left((Some((node, answer)), _)) = select(open.next(), slept).await {
@@ -109,17 +109,17 @@ pub async fn store_group<S: NodeHost>(
 }
 
 async fn put_on<S: NodeHost>(
-    shell: &S,
+    host: &S,
     node: NodeId,
     asset: AssetId,
     chunk: ChunkHash,
     bytes: Bytes,
 ) -> (NodeId, PutOutcome) {
-    let index = match index_now(shell) {
+    let index = match index_now(host) {
         Ok(index) => index,
         Err(error) => return (node, PutOutcome::Failed(error.to_string())),
     };
-    let answer = match shell.put_chunk(node, asset, chunk, bytes, index, PUT_TIMEOUT).await {
+    let answer = match host.put_chunk(node, asset, chunk, bytes, index, PUT_TIMEOUT).await {
         Ok(()) => PutOutcome::Durable,
         Err(PutError::Full(_)) => PutOutcome::Full,
         Err(PutError::Failed(why)) => PutOutcome::Failed(why),
@@ -128,8 +128,8 @@ async fn put_on<S: NodeHost>(
 }
 
 /// The log index that this node has applied: garbage collection on the receiver heeds it.
-fn index_now(shell: &impl NodeHost) -> Result<u64, TableError> {
-    Ok(global_log_index(shell.incarnation(), shell.local_state().applied_index()?))
+fn index_now(host: &impl NodeHost) -> Result<u64, TableError> {
+    Ok(global_log_index(host.incarnation(), host.local_state().applied_index()?))
 }
 
 #[must_use]
@@ -217,10 +217,10 @@ impl QuorumError {
 impl From<QuorumError> for Failure {
     fn from(shortfall: QuorumError) -> Self {
         let code = if shortfall.is_out_of_space() { ErrorCode::NoSpace } else { ErrorCode::NoQuorum };
-        let QuorumError { stripe, stored: had, quorum: need, locations: places, missing: lacked } = shortfall;
+        let QuorumError { stripe, stored: had, quorum: need, locations: places, missing } = shortfall;
         let what = if stripe { "stripe" } else { "chunk" };
         let mut failure = Self::new(code, format!("a {what} is on {had} of {places} nodes (need {need})"));
-        failure.why = shortened(&lacked, |(node, lack)| format!("{node}: {lack}"));
+        failure.why = shortened(&missing, |(node, lack)| format!("{node}: {lack}"));
         failure
     }
 }
@@ -236,7 +236,7 @@ pub(crate) fn shortened<T>(items: &[T], line: impl Fn(&T) -> String) -> Vec<Stri
 struct PutAttempt {
     node: NodeId,
     place: usize,
-    begun: Duration,
+    started: Duration,
     answer: Option<PutOutcome>,
 }
 
@@ -332,7 +332,7 @@ impl GroupWrite {
     }
 
     fn send(&mut self, place: usize, node: NodeId, now: Duration) -> MemberPut {
-        self.attempts.push(PutAttempt { node, place, begun: now, answer: None });
+        self.attempts.push(PutAttempt { node, place, started: now, answer: None });
         MemberPut { node, member: self.group.member_at(place) }
     }
 
@@ -387,7 +387,7 @@ impl GroupWrite {
     /// Until when no handoff node replaces this PUT.
     fn handoff_deadline(&self, open: &PutAttempt, known: &impl Fn(NodeId) -> NodeState) -> Duration {
         if known(open.node).is_silent() {
-            return open.begun + HANDOFF_DELAY_SILENT;
+            return open.started + HANDOFF_DELAY_SILENT;
         }
         self.until(open, PUT_TIMEOUT, HANDOFF_DELAY)
     }
@@ -402,8 +402,8 @@ impl GroupWrite {
 
     /// When a PUT ends that may take `timeout`, and `longer` after the quorum.
     fn until(&self, open: &PutAttempt, timeout: Duration, longer: Duration) -> Duration {
-        let timeout = open.begun + timeout;
-        self.quorum_at.map_or(timeout, |at| timeout.min(open.begun.max(at) + longer).min(at + STRAGGLER_MAX))
+        let timeout = open.started + timeout;
+        self.quorum_at.map_or(timeout, |at| timeout.min(open.started.max(at) + longer).min(at + STRAGGLER_MAX))
     }
 
     /// Whether the answer still matters.
@@ -415,8 +415,8 @@ impl GroupWrite {
         let places = self.locations.iter().enumerate();
         let elsewhere = places.filter_map(|(at, place)| {
             let chunk = self.group.members[self.group.member_at(at)].hash;
-            let stand_in = self.holder(at);
-            (stand_in != Some(*place)).then_some(MisplacedReplica { chunk, location: *place, handoff: stand_in })
+            let handoff = self.holder(at);
+            (handoff != Some(*place)).then_some(MisplacedReplica { chunk, location: *place, handoff })
         });
         elsewhere.filter(|_| !injected!(HandoffNotRecorded)).collect()
     }
@@ -424,9 +424,9 @@ impl GroupWrite {
     fn quorum_error(&self, known: &impl Fn(NodeId) -> NodeState) -> QuorumError {
         let holders: Vec<_> = (0..self.locations.len()).filter_map(|place| self.holder(place)).collect();
         let nodes = self.locations.iter().chain(&self.handoff_candidates).filter(|node| !holders.contains(node));
-        let lacked = nodes.map(|node| (*node, self.missing_reason(*node, known(*node)))).collect();
+        let missing = nodes.map(|node| (*node, self.missing_reason(*node, known(*node)))).collect();
         let (stripe, places) = (self.group.is_stripe(), self.locations.len());
-        QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations: places, missing: lacked }
+        QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations: places, missing }
     }
 
     fn missing_reason(&self, node: NodeId, known: NodeState) -> MissingReason {

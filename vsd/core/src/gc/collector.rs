@@ -232,7 +232,7 @@ impl GcPlanner {
         match wants {
             DesiredChunks::All => hashes.clear(),
             DesiredChunks::Nothing => {}
-            DesiredChunks::Only(wanted) => hashes.retain(|hash| !wanted.contains(hash)),
+            DesiredChunks::Only(needed) => hashes.retain(|hash| !needed.contains(hash)),
             DesiredChunks::Unallocated => {
                 let is_full = self.never_allocated.len() >= UNALLOCATED_ASSETS_MAX;
                 if is_full && !self.never_allocated.contains_key(&asset) {

@@ -87,28 +87,28 @@ impl<'a> NodeRetention<'a> {
     }
 
     fn exact_list(&self, asset: &AssetRecord) -> Result<BTreeSet<ChunkHash>, TableError> {
-        let placing = self.layouts.iter().skip_while(|layout| layout.epoch < asset.placement_epoch);
-        let placing: Vec<_> = placing.filter(|layout| layout.contains(self.node)).collect();
-        let mut wanted = BTreeSet::new();
+        let placement = self.layouts.iter().skip_while(|layout| layout.epoch < asset.placement_epoch);
+        let placement: Vec<_> = placement.filter(|layout| layout.contains(self.node)).collect();
+        let mut needed = BTreeSet::new();
         for part in self.view.parts_of(asset) {
             for group in part?.groups(asset.id, asset.scheme) {
-                let places = placing.iter().flat_map(|layout| group.replica_locations(layout));
-                wanted.extend(places.filter(|(node, _)| *node == self.node).map(|(_, chunk)| chunk.hash));
+                let places = placement.iter().flat_map(|layout| group.replica_locations(layout));
+                needed.extend(places.filter(|(node, _)| *node == self.node).map(|(_, chunk)| chunk.hash));
             }
         }
         if asset.has_misplaced_replicas() {
-            self.add_handoffs(asset.id, &mut wanted)?;
+            self.add_handoffs(asset.id, &mut needed)?;
         }
-        Ok(wanted)
+        Ok(needed)
     }
 
-    fn add_handoffs(&self, asset: AssetId, wanted: &mut BTreeSet<ChunkHash>) -> Result<(), TableError> {
+    fn add_handoffs(&self, asset: AssetId, needed: &mut BTreeSet<ChunkHash>) -> Result<(), TableError> {
         let mut after = None;
         loop {
             let page = self.view.misplaced_replicas(asset, after.as_ref(), PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { return Ok(()) };
             after = Some(*last);
-            wanted.extend(page.iter().filter(|row| row.handoff == Some(self.node)).map(|row| row.chunk));
+            needed.extend(page.iter().filter(|row| row.handoff == Some(self.node)).map(|row| row.chunk));
         }
     }
 }

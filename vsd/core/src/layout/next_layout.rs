@@ -78,43 +78,43 @@ impl LayoutPlanner {
         &mut self,
         view: &View<'_>,
         layouts: &LayoutCache,
-        seen: impl Fn(NodeId) -> NodeObservation,
+        observe: impl Fn(NodeId) -> NodeObservation,
         found: &FullNodeReport,
         now: Duration,
     ) -> Result<Option<NextLayout>, TableError> {
         let Some(current) = layouts.current(view)? else { return Ok(None) };
         let records = view.nodes(None, PAGE_ITEMS_MAX)?;
-        let wanted = self.desired_nodes(view, &current, &records, &seen, now)?;
+        let desired = self.desired_nodes(view, &current, &records, &observe, now)?;
         let drop_delay = Duration::from_millis(view.setting(SettingName::DropDelay)?);
         let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, drop_delay, now);
         let widths = if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
-        let usage = records.iter().filter_map(|node| Some((node.id, seen(node.id).usage?)));
+        let usage = records.iter().filter_map(|node| Some((node.id, observe(node.id).usage?)));
         let mut usage: BTreeMap<_, _> = usage.collect();
         for (node, placed_bytes) in &found.nodes {
             usage.entry(*node).and_modify(|usage| *usage = usage.assume_full(*placed_bytes));
         }
-        let wanted = weights::weights_by_fullness(
+        let desired = weights::weights_by_fullness(
             &current,
-            &wanted,
+            &desired,
             &ClusterDisks { usage: &usage, is_settled: settled, widths: &widths },
         );
-        if wanted == current.nodes || wanted.is_empty() {
+        if desired == current.nodes || desired.is_empty() {
             self.pending_nodes = None;
             return Ok(None);
         }
-        let since = self.pending_nodes.as_ref().filter(|(wished, _)| *wished == wanted).map(|(_, since)| *since);
+        let since = self.pending_nodes.as_ref().filter(|(wished, _)| *wished == desired).map(|(_, since)| *since);
         let Some(since) = since else {
-            self.pending_nodes = Some((wanted, now));
+            self.pending_nodes = Some((desired, now));
             return Ok(None);
         };
         if now.saturating_sub(since) < SETTLE_DELAY {
             return Ok(None);
         }
         self.pending_nodes = None;
-        let again = reusable_layout(layouts, view, &current, &wanted)?;
+        let again = reusable_layout(layouts, view, &current, &desired)?;
         Ok(Some(match again {
             Some(earlier) => NextLayout::Reuse(earlier),
-            None => NextLayout::Compute(wanted, full_nodes(view, layouts, found)?),
+            None => NextLayout::Compute(desired, full_nodes(view, layouts, found)?),
         }))
     }
 
@@ -124,13 +124,13 @@ impl LayoutPlanner {
         view: &View<'_>,
         current: &Layout,
         records: &[NodeRecord],
-        seen: &impl Fn(NodeId) -> NodeObservation,
+        observe: &impl Fn(NodeId) -> NodeObservation,
         now: Duration,
     ) -> Result<Vec<LayoutNode>, TableError> {
         let grace = Duration::from_millis(view.setting(SettingName::RepairGrace)?);
-        let mut wanted = Vec::new();
+        let mut desired = Vec::new();
         for record in records.iter().filter(|record| record.has_role(Role::Storage)) {
-            let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } = seen(record.id);
+            let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } = observe(record.id);
             let is_ready = view.dirs_of(record.id)?.iter().any(|dir| dir.state == DirState::Ok);
             let gone_for = match (is_ready, liveness) {
                 (false, _) => now.saturating_sub(*self.unusable_since.entry(record.id).or_insert(now)),
@@ -142,10 +142,10 @@ impl LayoutPlanner {
             }
             let stays = current.contains(record.id) && gone_for < grace;
             if stays || (is_ready && liveness == NodeState::Up && is_heard) {
-                wanted.push(layout_node(record));
+                desired.push(layout_node(record));
             }
         }
-        Ok(wanted)
+        Ok(desired)
     }
 
     fn widths(&mut self, view: &View<'_>, room: usize, now: Duration) -> Result<BTreeMap<usize, u64>, TableError> {
@@ -178,11 +178,12 @@ pub fn reusable_layout(
     layouts: &LayoutCache,
     view: &View<'_>,
     current: &Layout,
-    wanted: &[LayoutNode],
+    desired: &[LayoutNode],
 ) -> Result<Option<Layout>, TableError> {
     let kept = layouts.in_use(view)?;
-    let has_these =
-        |layout: &&Layout| layout.nodes.len() == wanted.len() && wanted.iter().all(|node| layout.nodes.contains(node));
+    let has_these = |layout: &&Layout| {
+        layout.nodes.len() == desired.len() && desired.iter().all(|node| layout.nodes.contains(node))
+    };
     let mut same = kept.iter().rev().find(has_these).cloned();
     if let Some(layout) = &mut same {
         layout.epoch = Epoch(current.epoch.0 + 1);

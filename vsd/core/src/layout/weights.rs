@@ -52,15 +52,15 @@ pub struct ClusterDisks<'a> {
 
 /// The desired nodes with the weights for the next layout, which are at most the operator's.
 #[must_use]
-pub fn weights_by_fullness(current: &Layout, wanted: &[LayoutNode], disks: &ClusterDisks<'_>) -> Vec<LayoutNode> {
+pub fn weights_by_fullness(current: &Layout, desired: &[LayoutNode], disks: &ClusterDisks<'_>) -> Vec<LayoutNode> {
     let fill = |node: &LayoutNode| disks.usage.get(&node.id).and_then(|usage| usage.fill_ppm());
-    let restored: Vec<_> = wanted.iter().map(|node| restored(current, node, fill(node))).collect();
+    let restored: Vec<_> = desired.iter().map(|node| restored(current, node, fill(node))).collect();
     let is_as_now = restored.len() == current.nodes.len() && restored.iter().all(|node| current.nodes.contains(node));
     if !is_as_now || !disks.is_settled {
         return restored;
     }
     let Some(model) = FillModel::of(&restored, disks) else { return restored };
-    let chosen: Vec<_> = wanted.iter().map(|node| node.weight_milli).collect();
+    let chosen: Vec<_> = desired.iter().map(|node| node.weight_milli).collect();
     let weights = model.lowered(model.raised(&model.weights, &chosen));
     let weighed = restored.iter().zip(weights);
     weighed.map(|(node, weight)| if accepts_chunks(node) { with_weight(node, weight) } else { node.clone() }).collect()
@@ -75,14 +75,14 @@ fn with_weight(node: &LayoutNode, weight_milli: u32) -> LayoutNode {
 }
 
 /// The node with its current weight, or the operator's if that is lower or the disks have space for it.
-fn restored(current: &Layout, wanted: &LayoutNode, fill: Option<u64>) -> LayoutNode {
-    let Some(now) = current.nodes.iter().find(|node| node.id == wanted.id) else { return wanted.clone() };
-    let (present, chosen) = (u64::from(now.weight_milli), u64::from(wanted.weight_milli));
+fn restored(current: &Layout, desired: &LayoutNode, fill: Option<u64>) -> LayoutNode {
+    let Some(now) = current.nodes.iter().find(|node| node.id == desired.id) else { return desired.clone() };
+    let (present, chosen) = (u64::from(now.weight_milli), u64::from(desired.weight_milli));
     let bears = |fill: u64| fill.saturating_mul(chosen) < TARGET_PPM * present;
-    if chosen <= present || (accepts_chunks(wanted) && fill.is_some_and(bears)) {
-        return wanted.clone();
+    if chosen <= present || (accepts_chunks(desired) && fill.is_some_and(bears)) {
+        return desired.clone();
     }
-    with_weight(wanted, now.weight_milli)
+    with_weight(desired, now.weight_milli)
 }
 
 /// Predicts disk usage for other weights.
@@ -191,11 +191,11 @@ impl<'a> FillModel<'a> {
         let all: f64 = weights.iter().map(|weight| f64::from(*weight)).sum();
         let over = |at: usize| fills[at].filter(|fill| *fill > self.limit);
         let change = |at: usize| over(at).and_then(|fill| self.change(at, self.aim, fill));
-        let wanted = |at: usize| change(at).map(|change| f64::from(weights[at]) / all * change);
-        let given: f64 = (0..weights.len()).filter_map(wanted).sum();
-        let stays: f64 = (0..weights.len()).filter(|at| wanted(*at).is_none()).map(|at| f64::from(weights[at])).sum();
+        let desired = |at: usize| change(at).map(|change| f64::from(weights[at]) / all * change);
+        let given: f64 = (0..weights.len()).filter_map(desired).sum();
+        let stays: f64 = (0..weights.len()).filter(|at| desired(*at).is_none()).map(|at| f64::from(weights[at])).sum();
         let lowered = |at: usize| {
-            wanted(at).map_or(weights[at], |share| round_weight_down(share * stays / (1.0 - given)).min(weights[at]))
+            desired(at).map_or(weights[at], |share| round_weight_down(share * stays / (1.0 - given)).min(weights[at]))
         };
         (0..weights.len()).map(lowered).collect()
     }
@@ -272,9 +272,9 @@ impl IdleTracker {
             self.0 = None;
             return false;
         }
-        let seen = IdleSnapshot { epoch, behind, lacks };
-        let since = self.0.take().filter(|(before, _)| *before == seen).map_or(now, |(_, since)| since);
-        self.0 = Some((seen, since));
+        let observe = IdleSnapshot { epoch, behind, lacks };
+        let since = self.0.take().filter(|(before, _)| *before == observe).map_or(now, |(_, since)| since);
+        self.0 = Some((observe, since));
         now.saturating_sub(since) >= drop_delay * 2 + GC_ALLOWANCE
     }
 }

@@ -46,71 +46,71 @@ pub(crate) struct CompactionCheckpoint {
 /// Compaction of one data directory.
 #[derive(Clone, Debug)]
 pub(crate) struct CompactionScheduler {
-    terms: CompactionConfig,
-    kept: CompactionCheckpoint,
+    config: CompactionConfig,
+    checkpoint: CompactionCheckpoint,
     ticked: Duration,
     /// The next check is not before this.
     plan_at: Duration,
     /// The number of operator actions so far.
-    orders: u64,
+    actions: u64,
 }
 
 impl CompactionScheduler {
-    pub(crate) fn new(terms: CompactionConfig, mut kept: CompactionCheckpoint, away_ms: u64) -> Self {
-        kept.rest_ms = kept.rest_ms.min(COMPACTION_COOLDOWN_MS).saturating_sub(away_ms);
-        Self { terms, kept, ticked: Duration::ZERO, plan_at: Duration::ZERO, orders: 0 }
+    pub(crate) fn new(config: CompactionConfig, mut checkpoint: CompactionCheckpoint, away_ms: u64) -> Self {
+        checkpoint.rest_ms = checkpoint.rest_ms.min(COMPACTION_COOLDOWN_MS).saturating_sub(away_ms);
+        Self { config, checkpoint, ticked: Duration::ZERO, plan_at: Duration::ZERO, actions: 0 }
     }
 
-    pub(crate) fn kept(&self) -> &CompactionCheckpoint {
-        &self.kept
+    pub(crate) fn checkpoint(&self) -> &CompactionCheckpoint {
+        &self.checkpoint
     }
 
     #[must_use]
     pub(crate) fn state(&self) -> RunState {
-        match &self.kept {
-            kept if kept.paused => RunState::Paused,
-            kept if kept.run.is_some() => RunState::Running,
-            kept if kept.rest_ms > 0 => RunState::Stopped,
+        match &self.checkpoint {
+            checkpoint if checkpoint.paused => RunState::Paused,
+            checkpoint if checkpoint.run.is_some() => RunState::Running,
+            checkpoint if checkpoint.rest_ms > 0 => RunState::Stopped,
             _ => RunState::Idle,
         }
     }
 
     #[must_use]
     pub(crate) fn run(&self) -> Option<&CompactionReport> {
-        self.kept.run.as_ref()
+        self.checkpoint.run.as_ref()
     }
 
     #[must_use]
     pub(crate) fn last(&self) -> Option<&CompactionReport> {
-        self.kept.last.as_ref()
+        self.checkpoint.last.as_ref()
     }
 
     pub(crate) fn tick(&mut self, now: Duration) {
-        self.kept.rest_ms = self.kept.rest_ms.saturating_sub(passed_ms(&mut self.ticked, now));
+        self.checkpoint.rest_ms = self.checkpoint.rest_ms.saturating_sub(passed_ms(&mut self.ticked, now));
     }
 
     /// How long until superblocks are checked again; `None` while compaction may not start.
     #[must_use]
     pub(crate) fn plan_in(&self, now: Duration) -> Option<Duration> {
-        let rest = Duration::from_millis(self.kept.rest_ms);
-        (!self.kept.paused).then(|| self.plan_at.saturating_sub(now).max(rest))
+        let rest = Duration::from_millis(self.checkpoint.rest_ms);
+        (!self.checkpoint.paused).then(|| self.plan_at.saturating_sub(now).max(rest))
     }
 
     /// Changes with every operator action. A candidate found before that is out of date.
     #[must_use]
     pub(crate) fn action_count(&self) -> u64 {
-        self.orders
+        self.actions
     }
 
     /// The share of garbage from which a superblock is compacted now.
     #[must_use]
     pub(crate) fn garbage_percent(&self) -> u8 {
-        self.kept.run.as_ref().map_or(self.terms.garbage_percent, |run| run.garbage_percent)
+        self.checkpoint.run.as_ref().map_or(self.config.garbage_percent, |run| run.garbage_percent)
     }
 
     pub(crate) fn begin_run(&mut self, wall_ms: u64) {
-        let garbage_percent = self.terms.garbage_percent;
-        self.kept.run.get_or_insert_with(|| CompactionReport::new(wall_ms, garbage_percent));
+        let garbage_percent = self.config.garbage_percent;
+        self.checkpoint.run.get_or_insert_with(|| CompactionReport::new(wall_ms, garbage_percent));
     }
 
     /// No superblock is worth compacting, so the run is over.
@@ -125,48 +125,49 @@ impl CompactionScheduler {
     }
 
     pub(crate) fn moved(&mut self, bytes: u64) {
-        if let Some(run) = &mut self.kept.run {
+        if let Some(run) = &mut self.checkpoint.run {
             run.moved_bytes += bytes;
         }
     }
 
     pub(crate) fn retired(&mut self, freed_bytes: u64) {
-        if let Some(run) = &mut self.kept.run {
+        if let Some(run) = &mut self.checkpoint.run {
             run.superblocks += 1;
             run.freed_bytes += freed_bytes;
         }
     }
 
     /// Returns whether that changed anything. `garbage_percent` is for a start.
-    pub(crate) fn apply(&mut self, order: MaintenanceAction, garbage_percent: Option<u8>, wall_ms: u64) -> bool {
-        let was = self.kept.clone();
-        self.orders += 1;
-        match order {
+    pub(crate) fn apply(&mut self, action: MaintenanceAction, garbage_percent: Option<u8>, wall_ms: u64) -> bool {
+        let was = self.checkpoint.clone();
+        self.actions += 1;
+        match action {
             MaintenanceAction::Start => {
-                (self.kept.paused, self.kept.rest_ms, self.plan_at) = (false, 0, Duration::ZERO);
-                let percent = garbage_percent.unwrap_or(self.terms.garbage_percent);
-                self.kept.run.get_or_insert_with(|| CompactionReport::new(wall_ms, percent)).garbage_percent = percent;
+                (self.checkpoint.paused, self.checkpoint.rest_ms, self.plan_at) = (false, 0, Duration::ZERO);
+                let percent = garbage_percent.unwrap_or(self.config.garbage_percent);
+                self.checkpoint.run.get_or_insert_with(|| CompactionReport::new(wall_ms, percent)).garbage_percent =
+                    percent;
             }
-            MaintenanceAction::Pause => self.kept.paused = true,
-            MaintenanceAction::Resume => self.kept.paused = false,
-            MaintenanceAction::Stop if self.kept.run.is_some() || self.kept.paused => {
-                (self.kept.paused, self.kept.rest_ms) = (false, COMPACTION_COOLDOWN_MS);
+            MaintenanceAction::Pause => self.checkpoint.paused = true,
+            MaintenanceAction::Resume => self.checkpoint.paused = false,
+            MaintenanceAction::Stop if self.checkpoint.run.is_some() || self.checkpoint.paused => {
+                (self.checkpoint.paused, self.checkpoint.rest_ms) = (false, COMPACTION_COOLDOWN_MS);
                 self.end(wall_ms, false);
             }
             MaintenanceAction::Stop => {}
         }
-        was != self.kept
+        was != self.checkpoint
     }
 
     /// What is left of the wait after a stop.
     #[must_use]
     pub(crate) fn cooldown_ms(&self) -> u64 {
-        self.kept.rest_ms
+        self.checkpoint.rest_ms
     }
 
     fn end(&mut self, wall_ms: u64, whole: bool) {
-        if let Some(run) = self.kept.run.take() {
-            self.kept.last = Some(CompactionReport { ended_at_ms: wall_ms, is_complete: whole, ..run });
+        if let Some(run) = self.checkpoint.run.take() {
+            self.checkpoint.last = Some(CompactionReport { ended_at_ms: wall_ms, is_complete: whole, ..run });
         }
     }
 }
@@ -217,14 +218,14 @@ mod tests {
         assert!(!compact.apply(MaintenanceAction::Start, Some(5), 2), "it runs already");
         assert_eq!((compact.state(), compact.garbage_percent()), (RunState::Running, 5));
         assert!(compact.apply(MaintenanceAction::Pause, None, 3));
-        let mut compact = CompactionScheduler::new(TERMS, compact.kept().clone(), u64::MAX);
+        let mut compact = CompactionScheduler::new(TERMS, compact.checkpoint().clone(), u64::MAX);
         assert_eq!((compact.state(), compact.plan_in(at(0))), (RunState::Paused, None));
         assert!(compact.apply(MaintenanceAction::Resume, None, 4));
         assert_eq!((compact.state(), compact.garbage_percent()), (RunState::Running, 5));
         assert!(compact.apply(MaintenanceAction::Stop, None, 5) && !compact.apply(MaintenanceAction::Stop, None, 6));
         assert_eq!((compact.state(), compact.plan_in(at(0))), (RunState::Stopped, Some(at(3600))));
         compact.tick(at(3599));
-        let mut compact = CompactionScheduler::new(TERMS, compact.kept().clone(), 0);
+        let mut compact = CompactionScheduler::new(TERMS, compact.checkpoint().clone(), 0);
         assert_eq!(compact.plan_in(at(0)), Some(at(1)));
         compact.tick(at(1));
         assert_eq!((compact.state(), compact.plan_in(at(1))), (RunState::Idle, Some(Duration::ZERO)));

@@ -113,43 +113,43 @@ pub(crate) struct ScrubCheckpoint {
 /// Scrubbing of one data directory.
 #[derive(Clone, Debug)]
 pub(crate) struct ScrubScheduler {
-    terms: ScrubConfig,
-    kept: ScrubCheckpoint,
+    config: ScrubConfig,
+    checkpoint: ScrubCheckpoint,
     ticked: Duration,
 }
 
 impl ScrubScheduler {
     /// `away_ms` is the wall-clock time since `kept` was saved. At most one interval of it counts, because a pass is
     /// due after that anyway.
-    pub(crate) fn new(terms: ScrubConfig, kept: ScrubCheckpoint, away_ms: u64) -> Self {
-        let mut scrub = Self { terms, kept, ticked: Duration::ZERO };
-        scrub.age(away_ms.min(terms.interval_ms));
+    pub(crate) fn new(config: ScrubConfig, checkpoint: ScrubCheckpoint, away_ms: u64) -> Self {
+        let mut scrub = Self { config, checkpoint, ticked: Duration::ZERO };
+        scrub.age(away_ms.min(config.interval_ms));
         scrub.allow_catching_up();
         scrub
     }
 
-    pub(crate) fn kept(&self) -> &ScrubCheckpoint {
-        &self.kept
+    pub(crate) fn checkpoint(&self) -> &ScrubCheckpoint {
+        &self.checkpoint
     }
 
     #[must_use]
     pub(crate) fn state(&self) -> RunState {
-        match &self.kept {
-            kept if kept.paused => RunState::Paused,
-            kept if kept.pass.is_some() => RunState::Running,
-            kept if kept.stopped => RunState::Stopped,
+        match &self.checkpoint {
+            checkpoint if checkpoint.paused => RunState::Paused,
+            checkpoint if checkpoint.pass.is_some() => RunState::Running,
+            checkpoint if checkpoint.stopped => RunState::Stopped,
             _ => RunState::Idle,
         }
     }
 
     #[must_use]
     pub(crate) fn pass(&self) -> Option<&ScrubReport> {
-        self.kept.pass.as_ref().map(|pass| &pass.done)
+        self.checkpoint.pass.as_ref().map(|pass| &pass.done)
     }
 
     #[must_use]
     pub(crate) fn last(&self) -> Option<&ScrubReport> {
-        self.kept.last.as_ref()
+        self.checkpoint.last.as_ref()
     }
 
     /// Advances the time. `now` counts from the creation of this state.
@@ -159,7 +159,7 @@ impl ScrubScheduler {
     }
 
     fn age(&mut self, ms: u64) {
-        for since in [&mut self.kept.since_began_ms, &mut self.kept.since_whole_ms].into_iter().flatten() {
+        for since in [&mut self.checkpoint.since_began_ms, &mut self.checkpoint.since_whole_ms].into_iter().flatten() {
             *since = since.saturating_add(ms);
         }
     }
@@ -168,40 +168,40 @@ impl ScrubScheduler {
     /// paused.
     #[must_use]
     pub(crate) fn due_in_ms(&self, cost: u64) -> Option<u64> {
-        if self.kept.paused || self.kept.pass.is_some() {
+        if self.checkpoint.paused || self.checkpoint.pass.is_some() {
             return None;
         }
-        let Some(since_began) = self.kept.since_began_ms else { return Some(0) };
-        let regular = self.terms.interval_ms.saturating_sub(since_began);
-        if self.kept.stopped {
+        let Some(since_began) = self.checkpoint.since_began_ms else { return Some(0) };
+        let regular = self.config.interval_ms.saturating_sub(since_began);
+        if self.checkpoint.stopped {
             return Some(regular);
         }
-        let needed = ms_for(cost, self.terms.bytes_per_s);
-        let since_whole = self.kept.since_whole_ms.unwrap_or(since_began);
+        let needed = ms_for(cost, self.config.bytes_per_s);
+        let since_whole = self.checkpoint.since_whole_ms.unwrap_or(since_began);
         Some(regular.min(SCRUB_TARGET_MS.saturating_sub(since_whole).saturating_sub(needed.saturating_add(needed / 4))))
     }
 
     pub(crate) fn begin(&mut self, wall_ms: u64) {
-        let left_ms = SCRUB_TARGET_MS.saturating_sub(self.kept.since_whole_ms.unwrap_or(0));
-        self.kept.pass = Some(ScrubPass {
+        let left_ms = SCRUB_TARGET_MS.saturating_sub(self.checkpoint.since_whole_ms.unwrap_or(0));
+        self.checkpoint.pass = Some(ScrubPass {
             position: None,
             // half, because what is checked first in this pass waits until the end of the next one
             budget_ms: left_ms.clamp(CATCH_UP_MS, SCRUB_TARGET_MS / 2),
             done: ScrubReport { began_at_ms: wall_ms, ..ScrubReport::default() },
         });
-        self.kept.since_began_ms = Some(0);
-        self.kept.stopped = false;
+        self.checkpoint.since_began_ms = Some(0);
+        self.checkpoint.stopped = false;
     }
 
     /// The last chunk checked by the running pass.
     #[must_use]
     pub(crate) fn position(&self) -> Option<ChunkKey> {
-        Some(self.kept.pass.as_ref()?.position?.0)
+        Some(self.checkpoint.pass.as_ref()?.position?.0)
     }
 
     /// `bytes` is `None` if the chunk was deleted meanwhile.
     pub(crate) fn looked_at(&mut self, key: ChunkKey, bytes: Option<u32>, is_damaged: bool) {
-        let Some(pass) = &mut self.kept.pass else { return };
+        let Some(pass) = &mut self.checkpoint.pass else { return };
         pass.position = Some(ChunkCursor(key));
         if let Some(bytes) = bytes {
             pass.done.chunks += 1;
@@ -212,12 +212,12 @@ impl ScrubScheduler {
 
     pub(crate) fn complete_pass(&mut self, wall_ms: u64) {
         self.close_pass(wall_ms, true);
-        self.kept.since_whole_ms = self.kept.since_began_ms;
+        self.checkpoint.since_whole_ms = self.checkpoint.since_began_ms;
     }
 
     fn close_pass(&mut self, wall_ms: u64, whole: bool) {
-        if let Some(pass) = self.kept.pass.take() {
-            self.kept.last = Some(ScrubReport { ended_at_ms: wall_ms, is_complete: whole, ..pass.done });
+        if let Some(pass) = self.checkpoint.pass.take() {
+            self.checkpoint.last = Some(ScrubReport { ended_at_ms: wall_ms, is_complete: whole, ..pass.done });
         }
     }
 
@@ -225,42 +225,42 @@ impl ScrubScheduler {
     /// more if the pass would end too late.
     #[must_use]
     pub(crate) fn bytes_per_s(&self, cost: u64) -> u64 {
-        let Some(pass) = &self.kept.pass else { return self.terms.bytes_per_s };
-        let left_ms = pass.budget_ms.saturating_sub(self.kept.since_began_ms.unwrap_or(0)).max(TIME_LEFT_MIN_MS);
+        let Some(pass) = &self.checkpoint.pass else { return self.config.bytes_per_s };
+        let left_ms = pass.budget_ms.saturating_sub(self.checkpoint.since_began_ms.unwrap_or(0)).max(TIME_LEFT_MIN_MS);
         let needed = u128::from(left(pass, cost)) * 1000 / u128::from(left_ms);
-        self.terms.bytes_per_s.max(u64::try_from(needed).unwrap_or(u64::MAX))
+        self.config.bytes_per_s.max(u64::try_from(needed).unwrap_or(u64::MAX))
     }
 
     /// Returns whether that changed anything.
-    pub(crate) fn apply(&mut self, order: MaintenanceAction, wall_ms: u64) -> bool {
-        let was = self.kept.clone();
-        match order {
+    pub(crate) fn apply(&mut self, action: MaintenanceAction, wall_ms: u64) -> bool {
+        let was = self.checkpoint.clone();
+        match action {
             MaintenanceAction::Start => {
-                self.kept.paused = false;
-                match self.kept.pass {
+                self.checkpoint.paused = false;
+                match self.checkpoint.pass {
                     Some(_) if was.paused => self.allow_catching_up(),
                     Some(_) => {}
                     None => self.begin(wall_ms),
                 }
             }
-            MaintenanceAction::Pause => self.kept.paused = true,
+            MaintenanceAction::Pause => self.checkpoint.paused = true,
             MaintenanceAction::Resume if was.paused => {
-                self.kept.paused = false;
+                self.checkpoint.paused = false;
                 self.allow_catching_up();
             }
             MaintenanceAction::Resume => {}
             MaintenanceAction::Stop => {
-                self.kept.paused = false;
-                self.kept.stopped |= self.kept.pass.is_some();
+                self.checkpoint.paused = false;
+                self.checkpoint.stopped |= self.checkpoint.pass.is_some();
                 self.close_pass(wall_ms, false);
             }
         }
-        was != self.kept
+        was != self.checkpoint
     }
 
     /// After a pause, a pass gets more time instead of a high rate.
     fn allow_catching_up(&mut self) {
-        if let (Some(pass), Some(since_began)) = (&mut self.kept.pass, self.kept.since_began_ms) {
+        if let (Some(pass), Some(since_began)) = (&mut self.checkpoint.pass, self.checkpoint.since_began_ms) {
             pass.budget_ms = pass.budget_ms.max(since_began.saturating_add(CATCH_UP_MS));
         }
     }
@@ -301,13 +301,13 @@ mod tests {
         ChunkKey { hash, asset: AssetId(1) }
     }
 
-    fn terms(interval_ms: u64, bytes_per_s: u64) -> ScrubConfig {
+    fn config(interval_ms: u64, bytes_per_s: u64) -> ScrubConfig {
         ScrubConfig { interval_ms, bytes_per_s }
     }
 
     impl ScrubSimulation {
-        fn new(terms: ScrubConfig, cost: u64) -> Self {
-            let scrub = ScrubScheduler::new(terms, ScrubCheckpoint::default(), 0);
+        fn new(config: ScrubConfig, cost: u64) -> Self {
+            let scrub = ScrubScheduler::new(config, ScrubCheckpoint::default(), 0);
             let unchecked_ms = vec![0; usize::try_from(CHUNKS).expect("few")];
             Self { scrub, now: Duration::ZERO, cost, unspent: 0, unchecked_ms, passes: 0 }
         }
@@ -339,7 +339,7 @@ mod tests {
 
         /// Restarts the process. By the wall clock it was away for `away_ms`.
         fn restart(&mut self, away_ms: u64) {
-            self.scrub = ScrubScheduler::new(self.scrub.terms, self.scrub.kept.clone(), away_ms);
+            self.scrub = ScrubScheduler::new(self.scrub.config, self.scrub.checkpoint.clone(), away_ms);
             self.now = Duration::ZERO;
         }
     }
@@ -354,14 +354,14 @@ mod tests {
             pass_hours in 1u64..5_000,
         ) {
             let bytes_per_s = (cost / (pass_hours * 3600)).max(1);
-            let mut world = ScrubSimulation::new(terms(interval_hours * 3_600_000, bytes_per_s), cost);
+            let mut sim = ScrubSimulation::new(config(interval_hours * 3_600_000, bytes_per_s), cost);
             for hour in 0..150 * 24 {
-                world.run(3_600_000);
-                let longest = world.unchecked_ms.iter().max().copied().unwrap_or(0);
+                sim.run(3_600_000);
+                let longest = sim.unchecked_ms.iter().max().copied().unwrap_or(0);
                 prop_assert!(longest <= SCRUB_DEADLINE_MS, "{} h at hour {}", longest / 3_600_000, hour);
             }
             // early passes take twelve days themselves
-            prop_assert!(world.passes <= 150 * 24 / interval_hours.min(12 * 24) + 2, "{} passes", world.passes);
+            prop_assert!(sim.passes <= 150 * 24 / interval_hours.min(12 * 24) + 2, "{} passes", sim.passes);
         }
 
         #[test]
@@ -369,31 +369,31 @@ mod tests {
             lives in prop::collection::vec((1u64..200, prop_oneof![Just(0), 0u64..100_000_000, Just(u64::MAX)]), 1..40),
         ) {
             let interval_ms = 14 * DAY_MS;
-            let mut world = ScrubSimulation::new(terms(interval_ms, 1 << 20), 1 << 38);
+            let mut sim = ScrubSimulation::new(config(interval_ms, 1 << 20), 1 << 38);
             let (mut up_ms, mut away_ms) = (0, 0);
             for (hours, away) in &lives {
                 for _ in 0..*hours {
-                    world.run(3_600_000);
+                    sim.run(3_600_000);
                     up_ms += 3_600_000;
                 }
-                let position = world.scrub.position();
-                world.restart(*away);
-                prop_assert_eq!(world.scrub.position(), position);
+                let position = sim.scrub.position();
+                sim.restart(*away);
+                prop_assert_eq!(sim.scrub.position(), position);
                 away_ms += (*away).min(interval_ms);
             }
-            prop_assert!(world.passes <= 1 + (up_ms + away_ms) / interval_ms);
+            prop_assert!(sim.passes <= 1 + (up_ms + away_ms) / interval_ms);
             // and a clock that was far in the future does not prevent passes either
-            let before = world.passes;
+            let before = sim.passes;
             for _ in 0..15 * 24 {
-                world.run(3_600_000);
+                sim.run(3_600_000);
             }
-            prop_assert!(world.passes > before);
+            prop_assert!(sim.passes > before);
         }
     }
 
     #[test]
     fn rate_is_raised_only_if_too_low_for_thirty_days() {
-        let mut scrub = ScrubScheduler::new(terms(14 * DAY_MS, 1_000_000), ScrubCheckpoint::default(), 0);
+        let mut scrub = ScrubScheduler::new(config(14 * DAY_MS, 1_000_000), ScrubCheckpoint::default(), 0);
         scrub.begin(0);
         assert_eq!(scrub.bytes_per_s(1_000_000 * DAY_MS / 1000), 1_000_000);
         let raised = scrub.bytes_per_s(28 * 1_000_000 * DAY_MS / 1000);
@@ -402,12 +402,12 @@ mod tests {
 
     #[test]
     fn actions_change_the_run_state() {
-        let mut scrub = ScrubScheduler::new(terms(14 * DAY_MS, 1_000), ScrubCheckpoint::default(), 0);
+        let mut scrub = ScrubScheduler::new(config(14 * DAY_MS, 1_000), ScrubCheckpoint::default(), 0);
         assert_eq!((scrub.state(), scrub.due_in_ms(0)), (RunState::Idle, Some(0)));
         assert!(scrub.apply(MaintenanceAction::Start, 5) && !scrub.apply(MaintenanceAction::Start, 6));
         scrub.looked_at(key(0), Some(7), true);
         assert!(scrub.apply(MaintenanceAction::Pause, 7) && !scrub.apply(MaintenanceAction::Pause, 8));
-        let mut scrub = ScrubScheduler::new(scrub.terms, scrub.kept.clone(), u64::MAX);
+        let mut scrub = ScrubScheduler::new(scrub.config, scrub.checkpoint.clone(), u64::MAX);
         assert_eq!((scrub.state(), scrub.due_in_ms(0), scrub.position()), (RunState::Paused, None, Some(key(0))));
         assert!(scrub.apply(MaintenanceAction::Resume, 9) && !scrub.apply(MaintenanceAction::Resume, 9));
         assert_eq!(scrub.pass().map(|pass| (pass.chunks, pass.bytes, pass.damaged)), Some((1, 7, 1)));

@@ -62,19 +62,24 @@ pub struct MaintenanceCheckpoint {
 
 impl MaintenanceCheckpoint {
     fn of(scrub: &ScrubScheduler, compact: &CompactionScheduler, wall_ms: u64) -> Self {
-        Self { format: FORMAT, saved_at_ms: wall_ms, scrub: scrub.kept().clone(), compact: compact.kept().clone() }
+        Self {
+            format: FORMAT,
+            saved_at_ms: wall_ms,
+            scrub: scrub.checkpoint().clone(),
+            compact: compact.checkpoint().clone(),
+        }
     }
 
     /// Continues where the previous process stopped. The checkpoint of a newer release is ignored.
     fn restore(
-        kept: Option<Self>,
+        checkpoint: Option<Self>,
         wall_ms: u64,
         scrub_terms: ScrubConfig,
         compact_terms: CompactionConfig,
     ) -> (ScrubScheduler, CompactionScheduler) {
-        let kept = kept.filter(|kept| kept.format == FORMAT);
-        let away_ms = kept.as_ref().map_or(0, |kept| wall_ms.saturating_sub(kept.saved_at_ms));
-        let (scrub, compact) = kept.map(|kept| (kept.scrub, kept.compact)).unwrap_or_default();
+        let checkpoint = checkpoint.filter(|checkpoint| checkpoint.format == FORMAT);
+        let away_ms = checkpoint.as_ref().map_or(0, |checkpoint| wall_ms.saturating_sub(checkpoint.saved_at_ms));
+        let (scrub, compact) = checkpoint.map(|checkpoint| (checkpoint.scrub, checkpoint.compact)).unwrap_or_default();
         (ScrubScheduler::new(scrub_terms, scrub, away_ms), CompactionScheduler::new(compact_terms, compact, away_ms))
     }
 }
@@ -92,7 +97,7 @@ pub(crate) enum MaintenanceStep {
 /// Progress of all jobs. Time counts from the creation of this state.
 #[derive(Debug)]
 pub struct MaintenanceState {
-    terms: MaintenanceConfig,
+    config: MaintenanceConfig,
     pub(crate) scrub: ScrubScheduler,
     pub(crate) scrub_pace: TokenBucket,
     pub(crate) scrub_meter: ThroughputMeter,
@@ -170,19 +175,19 @@ impl MaintenanceState {
     /// Continues from a checkpoint, with the chunks that were known to be damaged.
     #[must_use]
     pub fn restore(
-        terms: MaintenanceConfig,
-        kept: Option<MaintenanceCheckpoint>,
+        config: MaintenanceConfig,
+        checkpoint: Option<MaintenanceCheckpoint>,
         damaged: Vec<ChunkKey>,
         wall_ms: u64,
     ) -> Self {
-        let (scrub, compact) = MaintenanceCheckpoint::restore(kept, wall_ms, terms.scrub, terms.compact);
+        let (scrub, compact) = MaintenanceCheckpoint::restore(checkpoint, wall_ms, config.scrub, config.compact);
         Self {
-            terms,
+            config,
             scrub,
-            scrub_pace: TokenBucket::new(terms.scrub.bytes_per_s, terms.burst_bytes),
+            scrub_pace: TokenBucket::new(config.scrub.bytes_per_s, config.burst_bytes),
             scrub_meter: ThroughputMeter::default(),
             compact,
-            compact_pace: TokenBucket::new(terms.compact_bytes_per_s, terms.burst_bytes),
+            compact_pace: TokenBucket::new(config.compact_bytes_per_s, config.burst_bytes),
             compact_meter: ThroughputMeter::default(),
             superblock: None,
             blocked_by: None,
@@ -196,8 +201,8 @@ impl MaintenanceState {
     }
 
     /// Returns whether that changed anything.
-    pub fn apply_scrub_action(&mut self, order: MaintenanceAction, now: Duration, wall_ms: u64) -> bool {
-        let changed = self.scrub.apply(order, wall_ms);
+    pub fn apply_scrub_action(&mut self, action: MaintenanceAction, now: Duration, wall_ms: u64) -> bool {
+        let changed = self.scrub.apply(action, wall_ms);
         if changed {
             self.scrub_meter.restart(now);
             self.save_at = now;
@@ -208,17 +213,17 @@ impl MaintenanceState {
     /// Returns whether that changed anything. `garbage_percent` is for a start.
     pub fn apply_compaction_action(
         &mut self,
-        order: MaintenanceAction,
+        action: MaintenanceAction,
         garbage_percent: Option<u8>,
         now: Duration,
         wall_ms: u64,
     ) -> bool {
-        let changed = self.compact.apply(order, garbage_percent, wall_ms);
+        let changed = self.compact.apply(action, garbage_percent, wall_ms);
         if changed {
             self.compact_meter.restart(now);
             self.blocked_by = None;
             self.save_at = now;
-            match order {
+            match action {
                 // the disk may be able to read them now
                 MaintenanceAction::Start => self.blocked_superblocks.clear(),
                 MaintenanceAction::Stop => self.superblock = None,
@@ -240,7 +245,7 @@ impl MaintenanceState {
     }
 
     pub(crate) fn move_bytes(&self) -> u64 {
-        self.terms.batch_bytes
+        self.config.batch_bytes
     }
 
     /// Superblocks that stay because of chunks that are still in them.
@@ -265,7 +270,7 @@ impl MaintenanceState {
             bytes_total,
             bytes_per_s: self.scrub_meter.bytes_per_s(now).filter(|_| running),
             bytes_per_s_max,
-            is_rate_raised: running && bytes_per_s_max > self.terms.scrub.bytes_per_s,
+            is_rate_raised: running && bytes_per_s_max > self.config.scrub.bytes_per_s,
             eta: self.scrub_meter.eta(now, bytes_total - bytes).filter(|_| running),
             next_in: self.scrub.due_in_ms(cost).map(Duration::from_millis),
             damaged: stats.damaged,
@@ -283,7 +288,7 @@ impl MaintenanceState {
             last: self.compact.last().cloned(),
             superblock: self.superblock.map(|at| (at.superblock, at.bytes_total - at.bytes_left, at.bytes_total)),
             bytes_per_s: self.compact_meter.bytes_per_s(now).filter(|_| running),
-            bytes_per_s_max: self.terms.compact_bytes_per_s,
+            bytes_per_s_max: self.config.compact_bytes_per_s,
             eta: self.superblock.filter(|_| running).and_then(|at| self.compact_meter.eta(now, at.bytes_left)),
             next_in: (self.compact.state() == RunState::Stopped).then(|| Duration::from_millis(rest_ms)),
             blocked_by: self.blocked_by.clone(),

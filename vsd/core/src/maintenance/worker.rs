@@ -54,13 +54,13 @@ pub trait MaintenanceHost: Send + Sync {
     /// Reads a few chunks. If that takes long, the disk is slow.
     fn read_chunks<T: Send>(
         &self,
-        ask: impl FnOnce(&EngineReader<Self::Disk>) -> T + Send,
+        read: impl FnOnce(&EngineReader<Self::Disk>) -> T + Send,
     ) -> impl Future<Output = T> + Send;
 
     /// Reads the footers of any number of superblocks, which may take long on a healthy disk.
     fn scan_superblocks<T: Send>(
         &self,
-        look: impl FnOnce(&EngineReader<Self::Disk>) -> T + Send,
+        scan: impl FnOnce(&EngineReader<Self::Disk>) -> T + Send,
     ) -> impl Future<Output = T> + Send;
 
     fn write(&self, op: WriteOp) -> impl Future<Output = Result<WriteOutcome, WriteError>> + Send;
@@ -69,14 +69,14 @@ pub trait MaintenanceHost: Send + Sync {
     fn retire(&self, emptied: Compaction<Self::Disk>) -> impl Future<Output = Result<u64, RetireError>> + Send;
 
     /// Saves the checkpoint and the damaged chunks for the next process.
-    fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint);
+    fn save(&self, damaged: Vec<ChunkKey>, checkpoint: MaintenanceCheckpoint);
 
     /// Waits this long, or until an operator does something.
     fn wait_for_action(&self, wait: Duration) -> impl Future<Output = ()> + Send;
 
     fn is_stopping(&self) -> bool;
 
-    fn on_event(&self, news: MaintenanceEvent<'_>);
+    fn on_event(&self, event: MaintenanceEvent<'_>);
 }
 
 /// For logs and metrics. Nothing depends on it.
@@ -103,72 +103,72 @@ struct Runner<D: Disk> {
 }
 
 /// Maintains the directory until the host stops.
-pub async fn run_maintenance<W: MaintenanceHost>(ward: &W) {
-    let mut hands = Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
-    while !ward.is_stopping() {
-        let (stats, is_lost) = ward.stats();
+pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
+    let mut runner = Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
+    while !host.is_stopping() {
+        let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
-        match ward.with_state(|books| books.next_step(ward.now(), ward.wall_ms(), &stats, listed)) {
+        match host.with_state(|state| state.next_step(host.now(), host.wall_ms(), &stats, listed)) {
             Ok(MaintenanceStep::ListSuspects) => {
-                let listed = ward.reader().damaged(None, usize::MAX);
-                ward.with_state(|books| books.begin_recheck(ward.now(), listed));
+                let listed = host.reader().damaged(None, usize::MAX);
+                host.with_state(|state| state.begin_recheck(host.now(), listed));
             }
-            Ok(MaintenanceStep::RecheckChunk(key)) => recheck_chunk(ward, key).await,
-            Ok(MaintenanceStep::ScrubChunk) => hands.scrub_next(ward).await,
-            Ok(MaintenanceStep::Compact) => hands.compact_next(ward).await,
-            Ok(MaintenanceStep::Save) => save(ward),
-            Err(wait) => ward.wait_for_action(wait).await,
+            Ok(MaintenanceStep::RecheckChunk(key)) => recheck_chunk(host, key).await,
+            Ok(MaintenanceStep::ScrubChunk) => runner.scrub_next(host).await,
+            Ok(MaintenanceStep::Compact) => runner.compact_next(host).await,
+            Ok(MaintenanceStep::Save) => save(host),
+            Err(wait) => host.wait_for_action(wait).await,
         }
     }
-    save(ward);
+    save(host);
 }
 
 /// Checks a chunk that was damaged, which updates the reader's list of damaged chunks.
-async fn recheck_chunk<W: MaintenanceHost>(ward: &W, key: ChunkKey) {
+async fn recheck_chunk<W: MaintenanceHost>(host: &W, key: ChunkKey) {
     // the reader records the result
-    let _ = ward.read_chunks(|reader| reader.check(&key)).await;
-    let bytes = ward.reader().chunk_bytes(&key).unwrap_or(0);
-    ward.with_state(|books| books.record_recheck(ward.now(), key, bytes));
+    let _ = host.read_chunks(|reader| reader.check(&key)).await;
+    let bytes = host.reader().chunk_bytes(&key).unwrap_or(0);
+    host.with_state(|state| state.record_recheck(host.now(), key, bytes));
 }
 
-fn save(ward: &impl MaintenanceHost) {
-    let reader = ward.reader();
+fn save(host: &impl MaintenanceHost) {
+    let reader = host.reader();
     if reader.stats_with_space(None).read_only_reason.is_some() {
-        return ward.with_state(|books| books.postpone_save(ward.now()));
+        return host.with_state(|state| state.postpone_save(host.now()));
     }
     let mut damaged: BTreeSet<_> = reader.damaged(None, DAMAGED_MAX).into_iter().collect();
-    let kept = ward.with_state(|books| {
-        damaged.extend(&books.suspects);
-        books.checkpoint(ward.now(), ward.wall_ms())
+    let checkpoint = host.with_state(|state| {
+        damaged.extend(&state.suspects);
+        state.checkpoint(host.now(), host.wall_ms())
     });
-    ward.save(damaged.into_iter().take(DAMAGED_MAX).collect(), kept);
+    host.save(damaged.into_iter().take(DAMAGED_MAX).collect(), checkpoint);
 }
 
 impl<D: Disk + 'static> Runner<D> {
-    async fn scrub_next<W: MaintenanceHost<Disk = D>>(&mut self, ward: &W) {
-        let position = ward.with_state(|books| books.scrub.position());
+    async fn scrub_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
+        let position = host.with_state(|state| state.scrub.position());
         if self.after != position || self.keys.is_empty() {
-            self.keys = ward.reader().list(&(0..=u64::MAX), position, KEY_BATCH).into();
+            self.keys = host.reader().list(&(0..=u64::MAX), position, KEY_BATCH).into();
             self.after = position;
         }
-        let Some(key) = self.keys.pop_front() else { return end_pass(ward, position) };
-        let bytes = ward.reader().chunk_bytes(&key);
-        let checked = ward.read_chunks(|reader| reader.check(&key)).await;
+        let Some(key) = self.keys.pop_front() else { return end_pass(host, position) };
+        let bytes = host.reader().chunk_bytes(&key);
+        let checked = host.read_chunks(|reader| reader.check(&key)).await;
         let bytes = bytes.filter(|_| !matches!(checked, Err(ChunkReadError::NotFound)));
         if let (Err(error), Some(_)) = (&checked, bytes)
             && self.reported.len() < DAMAGED_MAX
             && self.reported.insert(key)
         {
-            ward.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
+            host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
         }
-        let goes_on = ward.with_state(|books| {
-            let stands = books.is_pass_at(position);
-            if stands {
-                books.record_check(ward.now(), key, bytes, &checked);
+        let is_current = host.with_state(|state| {
+            let is_current = state.is_pass_at(position);
+            if is_current {
+                state.record_check(host.now(), key, bytes, &checked);
             }
-            stands
+            is_current
         });
-        if goes_on {
+        if is_current {
             self.after = Some(key);
         } else {
             self.keys.clear();
@@ -176,115 +176,115 @@ impl<D: Disk + 'static> Runner<D> {
     }
 
     /// Continues the current superblock, or selects the next one.
-    async fn compact_next<W: MaintenanceHost<Disk = D>>(&mut self, ward: &W) {
-        let (goes_on, move_bytes) = ward.with_state(|books| (books.superblock.is_some(), books.move_bytes()));
-        let Some(mut compaction) = self.compaction.take().filter(|_| goes_on) else {
-            self.compaction = find_candidate(ward).await;
+    async fn compact_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
+        let (is_current, move_bytes) = host.with_state(|state| (state.superblock.is_some(), state.move_bytes()));
+        let Some(mut compaction) = self.compaction.take().filter(|_| is_current) else {
+            self.compaction = find_candidate(host).await;
             return;
         };
-        let batch = ward.read_chunks(|reader| compaction.next(reader, move_bytes)).await;
+        let batch = host.read_chunks(|reader| compaction.next(reader, move_bytes)).await;
         if batch.moves.is_empty() && compaction.bytes_left() == 0 {
-            retire_superblock(ward, compaction, batch).await;
-        } else if move_batch(ward, &compaction, batch).await {
+            retire_superblock(host, compaction, batch).await;
+        } else if move_batch(host, &compaction, batch).await {
             self.compaction = Some(compaction);
         }
     }
 }
 
-fn end_pass(ward: &impl MaintenanceHost, position: Option<ChunkKey>) {
-    let last = ward.with_state(|books| {
-        let stands = books.is_pass_at(position);
-        if stands {
-            books.end_pass(ward.now(), ward.wall_ms());
+fn end_pass(host: &impl MaintenanceHost, position: Option<ChunkKey>) {
+    let last = host.with_state(|state| {
+        let is_current = state.is_pass_at(position);
+        if is_current {
+            state.end_pass(host.now(), host.wall_ms());
         }
-        books.scrub.last().filter(|_| stands).cloned()
+        state.scrub.last().filter(|_| is_current).cloned()
     });
-    last.iter().for_each(|last| ward.on_event(MaintenanceEvent::ScrubFinished(last)));
+    last.iter().for_each(|last| host.on_event(MaintenanceEvent::ScrubFinished(last)));
 }
 
 /// A superblock that is worth compacting.
-async fn find_candidate<W: MaintenanceHost>(ward: &W) -> Option<Compaction<W::Disk>> {
-    let skip = blocked_superblocks(ward);
-    let ordered = ward.with_state(|books| {
+async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Disk>> {
+    let skip = blocked_superblocks(host);
+    let trigger = host.with_state(|state| {
         // it may have been stopped during the search
-        let is_due = books.compact.plan_in(ward.now()) == Some(Duration::ZERO);
-        is_due.then(|| (books.garbage_percent(), books.compact.action_count()))
+        let is_due = state.compact.plan_in(host.now()) == Some(Duration::ZERO);
+        is_due.then(|| (state.garbage_percent(), state.compact.action_count()))
     });
-    let (percent, orders) = ordered?;
-    let found = ward.scan_superblocks(|reader| Compaction::plan(reader, percent, &skip)).await;
-    let (now, wall_ms) = (ward.now(), ward.wall_ms());
-    let ended = ward.with_state(|books| {
-        books.blocked_superblocks.retain(|number, _| skip.contains(number));
-        if books.compact.action_count() != orders {
+    let (percent, actions) = trigger?;
+    let found = host.scan_superblocks(|reader| Compaction::plan(reader, percent, &skip)).await;
+    let (now, wall_ms) = (host.now(), host.wall_ms());
+    let ended = host.with_state(|state| {
+        state.blocked_superblocks.retain(|number, _| skip.contains(number));
+        if state.compact.action_count() != actions {
             return None;
         }
         match &found {
-            Ok(Some(found)) => books.begin_superblock(now, wall_ms, found.superblock(), found.bytes_total()),
-            Ok(None) => return Some(books.end_compaction(now, wall_ms)),
-            Err(error) => books.postpone_compaction(now, error.to_string()),
+            Ok(Some(found)) => state.begin_superblock(now, wall_ms, found.superblock(), found.bytes_total()),
+            Ok(None) => return Some(state.end_compaction(now, wall_ms)),
+            Err(error) => state.postpone_compaction(now, error.to_string()),
         }
         Some(None)
     })?;
     match &found {
-        Ok(Some(found)) => ward.on_event(MaintenanceEvent::CompactionStarted(found.superblock(), found.bytes_total())),
-        Ok(None) => ended.iter().for_each(|run| ward.on_event(MaintenanceEvent::CompactionFinished(run))),
-        Err(error) => ward.on_event(MaintenanceEvent::CompactionBlocked(&error.to_string())),
+        Ok(Some(found)) => host.on_event(MaintenanceEvent::CompactionStarted(found.superblock(), found.bytes_total())),
+        Ok(None) => ended.iter().for_each(|run| host.on_event(MaintenanceEvent::CompactionFinished(run))),
+        Err(error) => host.on_event(MaintenanceEvent::CompactionBlocked(&error.to_string())),
     }
     found.ok().flatten()
 }
 
 /// Superblocks that still hold their unreadable chunks.
-pub fn blocked_superblocks(ward: &impl MaintenanceHost) -> BTreeSet<u32> {
-    let is_in = |key: &ChunkKey, number: u32| ward.reader().locate(key).is_some_and(|at| at.superblock == number);
-    ward.with_state(|books| books.still_blocked(is_in))
+pub fn blocked_superblocks(host: &impl MaintenanceHost) -> BTreeSet<u32> {
+    let is_in = |key: &ChunkKey, number: u32| host.reader().locate(key).is_some_and(|at| at.superblock == number);
+    host.with_state(|state| state.still_blocked(is_in))
 }
 
 /// Writes a batch of moves. Returns whether to continue with this superblock.
-async fn move_batch<W: MaintenanceHost>(ward: &W, compaction: &Compaction<W::Disk>, batch: MoveBatch) -> bool {
-    let moved = join_all(batch.moves.into_iter().map(|change| ward.write(change))).await;
-    let now = ward.now();
-    ward.with_state(|books| {
-        books.add_unreadable(compaction.superblock(), batch.unreadable);
-        books.compact_pace.consume(now, batch.read_bytes);
-        books.compact_meter.add(now, batch.read_bytes);
+async fn move_batch<W: MaintenanceHost>(host: &W, compaction: &Compaction<W::Disk>, batch: MoveBatch) -> bool {
+    let moved = join_all(batch.moves.into_iter().map(|change| host.write(change))).await;
+    let now = host.now();
+    host.with_state(|state| {
+        state.add_unreadable(compaction.superblock(), batch.unreadable);
+        state.compact_pace.consume(now, batch.read_bytes);
+        state.compact_meter.add(now, batch.read_bytes);
     });
     if let Some(error) = moved.into_iter().find_map(Result::err) {
-        postpone(ward, &error);
+        postpone(host, &error);
         return false;
     }
-    ward.with_state(|books| {
-        books.compact.moved(batch.read_bytes);
+    host.with_state(|state| {
+        state.compact.moved(batch.read_bytes);
         // `None` if it was stopped meanwhile
-        let progress = books.superblock.as_mut();
+        let progress = state.superblock.as_mut();
         progress.map(|progress| progress.bytes_left = compaction.bytes_left()).is_some()
     })
 }
 
 /// Everything was moved: removes the superblock, unless some of it was unreadable.
-async fn retire_superblock<W: MaintenanceHost>(ward: &W, compaction: Compaction<W::Disk>, batch: MoveBatch) {
+async fn retire_superblock<W: MaintenanceHost>(host: &W, compaction: Compaction<W::Disk>, batch: MoveBatch) {
     let superblock = compaction.superblock();
-    let unread = ward.with_state(|books| {
-        books.add_unreadable(superblock, batch.unreadable);
-        let unread = books.blocked_superblocks.get(&superblock).map(Vec::len);
+    let unread = host.with_state(|state| {
+        state.add_unreadable(superblock, batch.unreadable);
+        let unread = state.blocked_superblocks.get(&superblock).map(Vec::len);
         if unread.is_some() {
-            books.superblock = None;
+            state.superblock = None;
         }
         unread
     });
     if let Some(chunks) = unread {
-        return ward.on_event(MaintenanceEvent::SuperblockBlocked(superblock, chunks));
+        return host.on_event(MaintenanceEvent::SuperblockBlocked(superblock, chunks));
     }
-    match ward.retire(compaction).await {
-        Ok(freed_bytes) => ward.with_state(|books| {
-            books.superblock = None;
-            books.compact.retired(freed_bytes);
+    match host.retire(compaction).await {
+        Ok(freed_bytes) => host.with_state(|state| {
+            state.superblock = None;
+            state.compact.retired(freed_bytes);
         }),
-        Err(error) => postpone(ward, &error),
+        Err(error) => postpone(host, &error),
     }
 }
 
-fn postpone(ward: &impl MaintenanceHost, why: &dyn std::fmt::Display) {
+fn postpone(host: &impl MaintenanceHost, why: &dyn std::fmt::Display) {
     let why = why.to_string();
-    ward.on_event(MaintenanceEvent::CompactionBlocked(&why));
-    ward.with_state(|books| books.postpone_compaction(ward.now(), why));
+    host.on_event(MaintenanceEvent::CompactionBlocked(&why));
+    host.with_state(|state| state.postpone_compaction(host.now(), why));
 }

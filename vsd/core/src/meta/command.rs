@@ -1,8 +1,8 @@
-//! Everything that can be asked of the state machine, as it is kept in the log.
+//! The commands of the state machine, as they are stored in the log.
 //!
-//! Whatever varies comes inside: the proposer draws ids, and the leader stamps the wall time (for display only) and
-//! names how much time has passed. Commands of every earlier release are applied for ever, so a field is only added,
-//! with a default that keeps the old meaning (`golden/`).
+//! Applying is deterministic, so all that varies is in the command: the proposer draws random ids, and the leader adds
+//! the wall time (for display only) and how much time has passed. Commands of earlier releases are still applied, so
+//! fields are only added, with a default that keeps the old meaning (`golden/`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +29,7 @@ use super::table::{
 /// One entry of the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CommandEntry {
-    /// The proposing leader's wall clock, in milliseconds since 1970. Only shown, never compared.
+    /// The proposing leader's wall clock, in milliseconds since 1970. Displayed, never compared.
     pub wall_ms: u64,
     /// The session it was sent in and its number there, from 1 (CON-3).
     #[serde(default)]
@@ -45,8 +45,7 @@ pub enum Command {
         node: NodeSpec,
         dirs: Vec<DirSpec>,
     },
-    /// A node tells what it is now and which data directories it found. Unknown directories get an id, absent ones are
-    /// missing.
+    /// A node reports its address, roles and data directories. New directories get an id, absent ones become missing.
     NodeUpdate {
         node: NodeId,
         spec: NodeSpec,
@@ -58,13 +57,13 @@ pub enum Command {
         elapsed_ms: u64,
     },
 
-    /// Registers a node under a new id, or answers as the first time when the key is known.
+    /// Registers a node under a new id. The answer is the same when the key is already known.
     NodeJoin {
         /// Drawn by the node, so that a retry is the same node.
         key: Uuid,
         spec: NodeSpec,
     },
-    /// An operator's choices for a node. They outlive what the node says about itself.
+    /// An operator overrides what the node reports about itself.
     NodeSet {
         node: NodeId,
         #[serde(default)]
@@ -72,39 +71,40 @@ pub enum Command {
         #[serde(default)]
         weight_milli: Option<u32>,
     },
-    /// What an operator wants of a node. `Draining` begins a job that empties it, `Out` one more that removes it then,
-    /// and `In` cancels both. Answered with the job, where one is open.
+    /// An operator sets the desired state of a node. `Draining` opens a job that drains it, `Out` also one that removes
+    /// it afterwards, and `In` cancels both. The answer names the open job, if there is one.
     #[serde(rename = "NodeWish")]
     NodeSetDesiredState {
         node: NodeId,
-        wish: DesiredState,
+        #[serde(rename = "wish")]
+        desired_state: DesiredState,
     },
-    /// For good: the id is never used again. Refused while the node may hold chunks.
+    /// Removes a node; its id is never used again. Rejected while the node may hold needed chunks.
     NodeRemove {
         node: NodeId,
         /// The next epoch, without the node. Needed when the current one lists it.
         #[serde(default)]
         layout: Option<Layout>,
-        /// What it may hold is given up: of a node that is down and does not come back.
+        /// The chunks on it are given up, because it is down and does not come back.
         #[serde(default)]
         lost: bool,
-        /// The job whose end this is: refused unless it runs, so that a cancelled removal does not happen.
+        /// The job that this completes. Rejected unless it is running, so that a cancelled removal does not happen.
         #[serde(default)]
         job: Option<JobId>,
     },
-    /// The next epoch.
+    /// Sets the layout of the next epoch.
     LayoutSet {
         layout: Layout,
     },
-    /// A node comes back with its data, at this address or where it was. With a key it is of an earlier incarnation and
-    /// has nothing of its log: that is once in an incarnation, and repeated with the same key it is answered the same.
+    /// A node rejoins with its data, at this address or at its last one if empty. With a key, it comes from an earlier
+    /// incarnation and has lost its log. That is allowed once in an incarnation; a retry has the same key.
     NodeReadmit {
         node: NodeId,
         addr: String,
         #[serde(default)]
         key: Option<Uuid>,
     },
-    /// Changes nothing: a point of the log at which replicas are compared.
+    /// Changes nothing: marks a point of the log at which replicas are compared.
     Mark,
 
     /// Opens a client session. Opening an open one changes nothing.
@@ -115,9 +115,9 @@ pub enum Command {
         client: ClientId,
     },
 
-    /// Opens an upload, or answers as the first time when the upload is known.
+    /// Opens an upload. The answer is the same when it is already open.
     UploadBegin(Box<UploadBegin>),
-    /// All bytes are in the spool. `sha256` is the server's own.
+    /// All bytes are in the spool. The server computed `sha256`.
     UploadReceived {
         upload: UploadId,
         ballot: Ballot,
@@ -130,7 +130,7 @@ pub enum Command {
         upload: UploadId,
         node: NodeId,
     },
-    /// The writer is alive. Also a sign of life of the upload while bytes arrive.
+    /// The writer is alive. While bytes arrive, this also keeps the upload from expiring.
     LeaseRenew {
         upload: UploadId,
         ballot: Ballot,
@@ -144,15 +144,15 @@ pub enum Command {
         #[serde(with = "serde_bytes")]
         part: Vec<u8>,
     },
-    /// The original's parts are all there: the video is listed, unless the library has these bytes.
+    /// All parts of the original are stored: the video is listed, unless the library already has this content.
     OriginalStored {
         upload: UploadId,
         ballot: Ballot,
         source: SourceInfo,
         track: Box<Track>,
     },
-    /// The tracks are all there, or will never be. `tracks` is without the original. `source` is needed when no
-    /// original is kept.
+    /// All tracks are stored, or `failure` says why there are none. `tracks` is without the original. `source` is
+    /// needed when no original is kept.
     Commit {
         upload: UploadId,
         ballot: Ballot,
@@ -162,21 +162,21 @@ pub enum Command {
         #[serde(default)]
         failure: Option<String>,
     },
-    /// The upload cannot be taken in. Only before its original is stored.
+    /// The upload fails. Only before its original is stored.
     UploadFail {
         upload: UploadId,
         ballot: Ballot,
         code: String,
         reason: String,
     },
-    /// The client gives up. Only before the original is stored.
+    /// The client cancels the upload. Only before the original is stored.
     UploadAbort {
         upload: UploadId,
     },
 
     VideoEdit {
         video: VideoId,
-        /// Refused unless the video is at this revision.
+        /// Rejected unless the video is at this revision.
         #[serde(default)]
         #[serde(rename = "expected")]
         expected_revision: Option<u64>,
@@ -195,16 +195,16 @@ pub enum Command {
     VideoRestore {
         video: VideoId,
     },
-    /// For good, from the trash or not.
+    /// Deletes a video, whether or not it is in the trash.
     VideoPurge {
         video: VideoId,
     },
 
-    /// Every place that this epoch gives the asset is durable and verified: from now on it is placed by that epoch, and
-    /// no stand-in and no owed member is left.
+    /// All replicas of the asset are durable and verified where this epoch places them: none is missing or on a handoff
+    /// node, and the epoch places the asset from now on.
     ///
-    /// This and what follows is done by the leader of `term`, or refused: a leader that was replaced is fenced off by
-    /// the first tick of its successor.
+    /// This and the following commands are rejected unless they come from the leader of `term`: the first tick of its
+    /// successor fences it.
     #[serde(rename = "Placed")]
     AssetPlaced {
         asset: AssetId,
@@ -212,21 +212,21 @@ pub enum Command {
         epoch: Epoch,
         term: LeaderTerm,
     },
-    /// A chunk of the asset cannot be rebuilt, or could in the end.
+    /// A chunk of the asset cannot be rebuilt, or can again.
     AssetDamaged {
         asset: AssetId,
         version: Version,
         damaged: bool,
         term: LeaderTerm,
     },
-    /// The same content is to be written anew, by this scheme and this epoch alone.
+    /// Begins a new version of the same content, by this scheme and this epoch.
     VersionBegin {
         asset: AssetId,
         scheme: Scheme,
         epoch: Epoch,
         term: LeaderTerm,
     },
-    /// Every member of the pending version is durable and verified on its computed place: it replaces the current one.
+    /// All members of the pending version are durable and verified where they belong: it replaces the current version.
     /// `tracks` are the current ones with other parts.
     VersionCommit {
         asset: AssetId,
@@ -234,39 +234,39 @@ pub enum Command {
         tracks: Vec<Track>,
         term: LeaderTerm,
     },
-    /// The pending version is given up. Its number is not used again.
+    /// Drops the pending version. Its number is not used again.
     VersionAbort {
         asset: AssetId,
         version: Version,
         term: LeaderTerm,
     },
-    /// How the content of a video is to be kept from now on, by whatever videos it is shown.
+    /// Sets the redundancy of a video's content, also for other videos that share it.
     RedundancySet {
         video: VideoId,
         redundancy: Redundancy,
     },
-    /// Views counted since the last time, of at most [`PAGE_ITEMS_MAX`](vs_core::limit::PAGE_ITEMS_MAX) videos. Those
-    /// that are gone are ignored.
+    /// Views counted since the last time, of at most [`PAGE_ITEMS_MAX`](vs_core::limit::PAGE_ITEMS_MAX) videos. Deleted
+    /// ones are ignored.
     #[serde(rename = "Views")]
     ViewsAdd {
         counts: BTreeMap<VideoId, u64>,
     },
-    /// A job begins, when its id is 0, or this is how far it is. The log stamps its times. Whether it is paused is not
-    /// the executor's to say.
+    /// Opens a job if its id is 0, or updates its progress. Its times are set when this is applied. Only operators
+    /// pause jobs, so that state is ignored here.
     JobPut {
         job: JobRecord,
         term: LeaderTerm,
     },
-    /// An operator's wish for a job.
+    /// An operator controls a job.
     JobControl {
         job: JobId,
         action: JobAction,
     },
-    /// Nothing moves towards this epoch or an older one any more, other than to repair. Ends the job that moves.
+    /// Stops moves towards this epoch and older ones, except for repair, and cancels the move job.
     MovesStop {
         epoch: Epoch,
     },
-    /// Moves go on that were stopped.
+    /// Allows moves again.
     MovesStart,
 
     SettingSet {
@@ -277,43 +277,43 @@ pub enum Command {
         name: SettingName,
     },
 
-    /// One step of what time and dead assets leave to do, of at most `limit` records.
+    /// One step of expiry and cleanup, of at most `limit` records.
     Housekeep {
         limit: u32,
     },
 }
 
-/// What an operator can want of a job.
+/// What an operator can do with a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobAction {
     Pause,
     Resume,
-    /// For good. A node that was to be drained or removed is `In` again; moves to the current epoch stop; an asset that
-    /// was being migrated is left alone for a while.
+    /// Ends the job. A node that was being drained or removed is `In` again, moves to the current epoch stop, and an
+    /// asset that was being migrated is not migrated for a while.
     Cancel,
-    /// A job that failed or was cancelled begins anew, under an id of its own.
+    /// Starts a failed or cancelled job again, under a new id.
     Retry,
 }
 
-/// What begins an upload.
+/// Parameters of a new upload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadBegin {
     /// Drawn by the client, so that a retry is the same upload.
     pub upload: UploadId,
-    /// Drawn by the proposer: what the video will be called if these bytes are new.
+    /// Drawn by the proposer: the id of the video, if its content is new.
     pub video: VideoId,
-    /// Whose spool takes the bytes.
+    /// The node that receives the bytes.
     pub node: NodeId,
     pub file_name: String,
     pub title: String,
     pub description: String,
     pub tags: BTreeMap<String, String>,
-    /// Length of the file, when the client knows it.
+    /// Length of the file, if the client knows it.
     pub size: Option<u64>,
     pub options: TrackOptions,
     pub redundancy: Redundancy,
     pub on_duplicate: OnDuplicate,
-    /// What the client says the bytes hash to: it is told at once when they are there.
+    /// Hash of the content by the client, which finds a duplicate before anything is sent.
     pub offered_sha256: Option<Hash>,
 }

@@ -1,4 +1,4 @@
-//! How ids become keys and values become bytes: one [`Family`] for each kind of record.
+//! Encoding of ids as keys and of records as values: one [`TableDef`] for each kind of record.
 //!
 //! Keys sort as their ids do: numbers are big-endian, text ends in a zero byte and contains none.
 
@@ -14,7 +14,7 @@ use super::tables::{KvPair, KvStore, TableError, Txn};
 /// A part of a key.
 pub(crate) trait KeyPart: Sized {
     fn ser_key(&self, out: &mut Vec<u8>);
-    /// Takes itself off the front of `bytes`.
+    /// Decodes the front of `bytes` and removes it.
     fn deser_key(bytes: &mut &[u8]) -> Option<Self>;
 }
 
@@ -35,7 +35,7 @@ pub(crate) fn key<F: TableDef>(id: &impl KeyPart) -> Vec<u8> {
     out
 }
 
-/// The first key after all that begin with `prefix`. Family bytes are below 0xff, so there is one.
+/// The first key after all that begin with `prefix`. Tags are below 0xff, so there is one.
 fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
     while end.pop_if(|last| *last == u8::MAX).is_some() {}
@@ -72,14 +72,14 @@ pub(crate) fn range<F: TableDef>(
     tables.scan(from, to, limit)?.into_iter().map(record).collect()
 }
 
-/// Whether a pair of this family can be read.
+/// Whether a pair of this table can be decoded.
 pub(crate) fn check<F: TableDef>((key, bytes): &KvPair) -> Result<(), TableError> {
     id_of::<F>(key)?;
     value_of::<F>(key, bytes).map(drop)
 }
 
 fn id_of<F: TableDef>(key: &[u8]) -> Result<F::Id, TableError> {
-    let damaged = || damaged_error(key, codec::DecodeError::Damaged("not a key of its family".to_owned()));
+    let damaged = || damaged_error(key, codec::DecodeError::Damaged("not a key of its table".to_owned()));
     let mut rest = key.strip_prefix(&[F::TAG]).ok_or_else(damaged)?;
     let id = F::Id::deser_key(&mut rest).ok_or_else(damaged)?;
     if rest.is_empty() { Ok(id) } else { Err(damaged()) }
@@ -160,7 +160,7 @@ impl KeyPart for uuid::Uuid {
     }
 }
 
-/// Ends in a zero byte; what follows one inside the text would be lost, so names are checked before they become keys.
+/// Ends in a zero byte. Text after an inner zero byte would be lost, so names are checked before they become keys.
 impl KeyPart for String {
     fn ser_key(&self, out: &mut Vec<u8>) {
         out.extend(self.bytes().take_while(|byte| *byte != 0));

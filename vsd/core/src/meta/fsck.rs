@@ -1,4 +1,4 @@
-//! Reading the whole state, for `vsd fsck`: every record of every family, and every part that a live asset names.
+//! Checks the whole state for `vsd fsck`: every record of every table, and every part of a live asset.
 
 use vs_core::{
     codec::{self, DecodeError},
@@ -75,15 +75,15 @@ const TABLES: [(u8, CheckRecord); 22] = [
     table_check::<Events>(),
 ];
 
-/// Reads every record, tells `flaw` what is wrong, and `chunk` what chunks the tracks of live assets name. Returns how
-/// many records there are. Keys below `01` belong to whoever stores the tables.
+/// Reads every record, passes problems to `on_issue` and the chunks of live assets to `on_chunk`. Returns the number of
+/// records. Keys below `01` belong to the store of the tables.
 ///
 /// # Errors
 /// When the tables cannot be read any further.
 pub fn check_metadata(
     tables: &dyn KvStore,
-    flaw: &mut dyn FnMut(MetadataIssue),
-    chunk: &mut dyn FnMut(AssetId, &ChunkRef),
+    on_issue: &mut dyn FnMut(MetadataIssue),
+    on_chunk: &mut dyn FnMut(AssetId, &ChunkRef),
 ) -> Result<u64, TableError> {
     let mut from = vec![1];
     let mut records = 0;
@@ -94,9 +94,9 @@ pub fn check_metadata(
         for pair in &page {
             records += 1;
             match check_pair(pair) {
-                Err(error) => flaw(error.into()),
+                Err(error) => on_issue(error.into()),
                 Ok(()) if pair.0.first() == Some(&Assets::TAG) => {
-                    check_asset(tables, &pair.1, flaw, chunk)?;
+                    check_asset(tables, &pair.1, on_issue, on_chunk)?;
                 }
                 Ok(()) => {}
             }
@@ -107,7 +107,10 @@ pub fn check_metadata(
 fn check_pair(pair: &KvPair) -> Result<(), TableError> {
     let tag = pair.0.first();
     let Some((_, check)) = TABLES.iter().find(|(known, _)| Some(known) == tag) else {
-        return Err(damaged_error(&pair.0, DecodeError::Damaged("of no family that this release knows".to_owned())));
+        return Err(damaged_error(
+            &pair.0,
+            DecodeError::Damaged("of a table that this release does not know".to_owned()),
+        ));
     };
     check(pair)
 }
@@ -122,8 +125,8 @@ fn check_part(pair: &KvPair) -> Result<(), TableError> {
 fn check_asset(
     tables: &dyn KvStore,
     bytes: &[u8],
-    flaw: &mut dyn FnMut(MetadataIssue),
-    chunk: &mut dyn FnMut(AssetId, &ChunkRef),
+    on_issue: &mut dyn FnMut(MetadataIssue),
+    on_chunk: &mut dyn FnMut(AssetId, &ChunkRef),
 ) -> Result<(), TableError> {
     let Ok(asset) = codec::decode::<AssetRecord>(bytes) else { return Ok(()) };
     if asset.state != AssetState::Live {
@@ -135,10 +138,10 @@ fn check_asset(
                 Ok(Ok(part)) => {
                     let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
                     let chunks = part.segments.iter().flat_map(|segment| &segment.chunks).chain(parity);
-                    chunks.for_each(|named| chunk(asset.id, named));
+                    chunks.for_each(|chunk| on_chunk(asset.id, chunk));
                 }
-                Ok(Err(why)) => flaw(why),
-                // told of as a record, or the end of all reading
+                Ok(Err(why)) => on_issue(why),
+                // reported as a record already
                 Err(TableError::Damaged { .. }) => {}
                 Err(error) => return Err(error),
             }
@@ -179,11 +182,11 @@ mod tests {
         let mut tables = MemKvStore::default();
         let bad = [vec![0x01, 1], vec![0x21, 1], vec![0x43], vec![0x99, 1, 2]];
         tables.write(bad.iter().map(|key| (key.clone(), Some(vec![0xc1]))));
-        // the shell's own mark is not ours to read
+        // keys below 01 are not checked
         tables.write([(vec![0x00, 0x01], Some(vec![0xc1]))]);
-        let mut told = Vec::new();
-        let records = check_metadata(&tables, &mut |flaw| told.push(flaw.to_string()), &mut |_, _| {});
-        assert_eq!((records, told.len()), (Ok(4), 4), "{told:?}");
-        assert!(told[3].contains("990102") && told[3].contains("no family"), "{told:?}");
+        let mut issues = Vec::new();
+        let records = check_metadata(&tables, &mut |issue| issues.push(issue.to_string()), &mut |_, _| {});
+        assert_eq!((records, issues.len()), (Ok(4), 4), "{issues:?}");
+        assert!(issues[3].contains("990102") && issues[3].contains("does not know"), "{issues:?}");
     }
 }

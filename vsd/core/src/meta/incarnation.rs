@@ -1,10 +1,9 @@
 //! Starts a new incarnation of the cluster after log entries may have been lost: `vsd recover` or a restored snapshot.
 //!
-//! The lost entries gave out ids that other machines, disks and clients may still know. So every later id has the
-//! number of the incarnation in its high bits, and an asset id that the lost entries may have given out is
-//! [`AssetFate::Unknown`](super::AssetFate), never dead. This is no command: it happens while nobody applies the log.
-//! The indexes of the log go on; where they are told to nodes of any incarnation, they have its number in their high
-//! bits too ([`index_in`]).
+//! The lost entries allocated ids that other nodes, disks and clients may still know. So later ids have the number of
+//! the incarnation in their high bits, and an asset id that lost entries may have allocated is
+//! [`AssetIdState::Unknown`](super::table::AssetIdState), never dead. This is not a command: it runs while the node is
+//! stopped. Indexes of the log continue; sent to other nodes, they also carry the incarnation ([`global_log_index`]).
 
 use super::{
     table::{
@@ -17,7 +16,7 @@ use super::{
     view::View,
 };
 
-/// What counts ids. Events go on without a gap, by which they are dropped.
+/// Counters of ids. Events are not among them: their numbers must have no gap, or old ones would stay.
 const ID_COUNTERS: [Counter; 5] = [Counter::Asset, Counter::Node, Counter::Dir, Counter::Epoch, Counter::Job];
 
 /// Begins the next incarnation and returns its number. The current layout becomes its first epoch.
@@ -27,7 +26,7 @@ const ID_COUNTERS: [Counter; 5] = [Counter::Asset, Counter::Node, Counter::Dir, 
 pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableError> {
     let (cluster, layout) = (View::new(txn).cluster()?, View::new(txn).current_layout()?);
     let (Some(mut cluster), Some(mut layout)) = (cluster, layout) else {
-        return Err(TableError::Read("no cluster was begun in it".to_owned()));
+        return Err(TableError::Read("the state has no cluster".to_owned()));
     };
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
     cluster.incarnation = cluster.incarnation.saturating_add(1);

@@ -1,5 +1,5 @@
-//! Layouts that were decoded: each is long, and asked for again and again. That of an epoch never changes, so one that is
-//! here is right.
+//! Cache of decoded layouts, which are long and often needed. The layout of an epoch never changes, so entries stay
+//! valid.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,10 +10,10 @@ use vs_core::{id::Epoch, layout::Layout};
 
 use super::{tables::TableError, view::View};
 
-/// Most layouts that are remembered one by one. As a rule a handful is in use; 4,096 slots take a fifth of a megabyte.
+/// Most layouts that are cached one by one. Usually a handful is in use; one of 4,096 slots takes 200 KiB.
 const LAYOUTS_MAX: usize = 32;
-/// How many of the newest epochs are looked at whether or not an asset is placed by them. Those between an asset's own
-/// epoch and these matter to nobody: nothing is placed by them, and what was moved by one is found by asking every node.
+/// How many of the newest epochs readers get, whether or not they place an asset. Epochs between an asset's own one and
+/// these are not needed: a chunk that was moved by one is found by asking every node.
 const RECENT_EPOCHS_MAX: u64 = 16;
 
 /// Cheap to clone.
@@ -23,7 +23,7 @@ pub struct LayoutCache(Arc<Mutex<Cached>>);
 #[derive(Debug)]
 struct Cached {
     by_epoch: BTreeMap<Epoch, Arc<Layout>>,
-    /// What was asked for last, and what there was of it.
+    /// The last result of [`LayoutCache::in_use`], and its epochs.
     in_use: (BTreeSet<Epoch>, Arc<[Layout]>),
 }
 
@@ -35,7 +35,7 @@ impl Default for Cached {
 
 #[allow(clippy::missing_errors_doc, reason = "every read fails when the tables cannot be read, and only then")]
 impl LayoutCache {
-    /// The layout of an epoch that the state has.
+    /// The layout of an epoch, if the state has it.
     pub fn get(&self, view: &View<'_>, epoch: Epoch) -> Result<Option<Arc<Layout>>, TableError> {
         if let Some(known) = self.cached().by_epoch.get(&epoch) {
             return Ok(Some(known.clone()));
@@ -54,15 +54,15 @@ impl LayoutCache {
         view.current_epoch()?.map_or(Ok(None), |epoch| self.get(view, epoch))
     }
 
-    /// On how many nodes a layout can place one key; 0 when it is not there.
+    /// The number of nodes on which a layout can place one key; 0 if it is missing.
     pub fn width(&self, view: &View<'_>, epoch: Epoch) -> Result<usize, TableError> {
         Ok(self.get(view, epoch)?.map_or(0, |layout| layout.width()))
     }
 
-    /// Every epoch that an asset is placed by or written by, and the newest ones up to the current one: oldest first.
+    /// The layouts that place assets or pending versions, and the newest ones, oldest first.
     pub fn in_use(&self, view: &View<'_>) -> Result<Arc<[Layout]>, TableError> {
         let mut epochs: BTreeSet<_> = view.epochs_in_use()?.into_iter().map(|(epoch, _)| epoch).collect();
-        // Older ones are forgotten, sooner or later: what is remembered would go on naming them.
+        // older ones are pruned at some time, and the cached list would still have them
         let oldest = epochs.first().copied().or(view.current_epoch()?);
         epochs.extend(newest(view)?.filter(|epoch| Some(*epoch) >= oldest));
         let (asked, known) = self.cached().in_use.clone();
@@ -79,7 +79,8 @@ impl LayoutCache {
         Ok(layouts)
     }
 
-    /// What a reader of an asset is told: the epoch it is placed by and the newest ones after that, oldest first.
+    /// The layouts that a reader of an asset needs: the one that places it and the newest ones after that, oldest
+    /// first.
     pub fn for_reader(&self, view: &View<'_>, since: Epoch) -> Result<Vec<Arc<Layout>>, TableError> {
         let newer = newest(view)?.filter(|epoch| *epoch > since);
         let layouts = std::iter::once(since).chain(newer).map(|epoch| self.get(view, epoch));
@@ -91,7 +92,7 @@ impl LayoutCache {
     }
 }
 
-/// The newest epochs up to the current one, oldest first, whether or not their layouts are kept.
+/// The newest epochs up to the current one, oldest first. Some may have no layout any more.
 fn newest(view: &View<'_>) -> Result<impl Iterator<Item = Epoch> + use<>, TableError> {
     let current = view.current_epoch()?.map_or(0, |epoch| epoch.0);
     let first = (current + 1).saturating_sub(RECENT_EPOCHS_MAX).max(1);

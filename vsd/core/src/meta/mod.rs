@@ -1,50 +1,51 @@
-//! The metadata state machine: what the library knows, and the only ways in which that changes.
+//! The metadata state machine: the state of the whole cluster, and the rules by which commands change it.
 //!
-//! A log of [`Entry`]s is applied one by one to ordered key-value [`Tables`]. This module decides; storing, agreeing on
-//! and carrying the log is the daemon's business (`vsd::meta`).
+//! The log is a list of [`CommandEntry`]s, which are applied one by one to an ordered [`KvStore`]. Raft, which
+//! replicates and stores the log, is in `vsd::raft`.
 //!
 //! Invariants:
-//! - CON-2: [`apply()`] is deterministic and total. It reads the tables and the entry and nothing else; a command that
-//!   the rules forbid is answered with [`Response::Refused`] and changes nothing. Only tables that cannot be read stop
-//!   it.
+//! - CON-2: [`apply`](apply::apply) is deterministic and total. It reads nothing but the tables and the entry. A command
+//!   that breaks a rule changes nothing and is answered with [`Response::Rejected`](table::Response::Rejected). Only
+//!   tables that cannot be read stop it.
 //! - CON-3: a command that carries a client session is applied once, however often it is proposed.
-//! - A dead asset stays dead, and no id is given out twice.
+//! - State holds codes with parameters and no sentences of its own, so replicas agree although a text was reworded.
+//! - A dead asset stays dead, and no id is allocated twice.
 //! - A listed video's asset is live, and every part of every track of a live asset is in the tables.
-//! - What a live asset plays does not change: a version that replaces another has the same segments of the same chunks.
-//! - The epochs that an asset is placed by, and that its pending version is written by, have their layouts.
-//! - A writer of an older ballot changes nothing, and neither does an executor of an older term.
+//! - The content of a live asset does not change: a replacement version has the same segments of the same chunks.
+//! - The layouts that place an asset, and by which its pending version is written, are in the tables.
+//! - A writer with an older ballot changes nothing, and neither does a leader of an older term.
 //! - Cluster time never runs backwards, and a tick applied twice counts once.
-//! - One command does a bounded amount of work: what can be large is done by [`Command::Housekeep`] in steps.
+//! - One command does a bounded amount of work: [`Command::Housekeep`] does the rest in steps.
 //!
 //! # Keys
 //!
-//! One byte of family, then the id in an encoding that sorts as the id does. Values are in the form of
+//! One byte for the table, then the id in an encoding that sorts as the id does. Values are encoded by
 //! [`vs_core::codec`].
 //!
-//! | byte | family | id | value |
+//! | byte | table | id | value |
 //! |---|---|---|---|
 //! | `01` | [`table::counters`] | counter u8 | next id, or index |
 //! | `02` | [`table::cluster`] | - | cluster id and incarnation |
 //! | `03` | [`table::clock`] | - | cluster time |
 //! | `04` | [`table::cluster`], ended incarnations | incarnation u16 | first asset id that may be lost |
-//! | `10` | [`table::videos`] | video | [`VideoRecord`] |
+//! | `10` | [`table::videos`] | video | [`VideoRecord`](table::VideoRecord) |
 //! | `11` | [`table::videos`], by title | SHA-256 of the title, video | - |
 //! | `12` | [`table::videos`], by asset | asset, video | - |
-//! | `20` | [`table::assets`] | asset | [`AssetRecord`] |
-//! | `21` | [`table::parts`] | asset, version, ballot, track, number | the part's kept form |
-//! | `22` | [`table::displaced`] | asset, chunk, place, stand-in or 0 | - |
-//! | `23` | [`table::dedup`] | SHA-256 of content and options | asset |
-//! | `24` | [`table::cleanup`] | asset | where to go on |
-//! | `30` | [`table::uploads`] | upload | [`UploadRecord`] |
+//! | `20` | [`table::assets`] | asset | [`AssetRecord`](table::AssetRecord) |
+//! | `21` | [`table::parts`] | asset, version, ballot, track, number | the encoded part |
+//! | `22` | [`table::parts`], misplaced replicas | asset, chunk, node, handoff node or 0 | - |
+//! | `23` | [`table::assets`], by content | SHA-256 of content and options | asset |
+//! | `24` | [`table::assets`], cleanup | asset | last part that was checked |
+//! | `30` | [`table::uploads`] | upload | [`UploadRecord`](table::UploadRecord) |
 //! | `40` | [`table::layouts`] | epoch | layout |
-//! | `41` | [`table::layouts`], uses | epoch | assets placed by it, and pending versions |
-//! | `42` | [`table::nodes`] | node | [`NodeRecord`] |
-//! | `43` | [`table::dirs`] | directory | [`DirRecord`] |
-//! | `44` | [`table::jobs`] | job | [`JobRecord`] |
+//! | `41` | [`table::layouts`], references | epoch | assets placed by it, and pending versions |
+//! | `42` | [`table::nodes`] | node | [`NodeRecord`](table::NodeRecord) |
+//! | `43` | [`table::dirs`] | directory | [`DirRecord`](table::DirRecord) |
+//! | `44` | [`table::jobs`] | job | [`JobRecord`](table::JobRecord) |
 //! | `50` | [`table::settings`] | name | value |
-//! | `51` | [`table::clients`] | client | [`ClientRecord`] |
+//! | `51` | [`table::clients`] | client | [`ClientRecord`](table::ClientRecord) |
 //! | `52` | [`table::aging`] | kind u8, since when, id | - |
-//! | `53` | [`table::events`] | sequence | [`Event`] |
+//! | `53` | [`table::events`] | sequence | [`Event`](table::Event) |
 
 pub mod apply;
 pub(crate) mod command;

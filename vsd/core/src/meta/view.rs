@@ -1,7 +1,7 @@
-//! Reading the state: typed, and the only way other modules look at it.
+//! Typed reads of the state, which other modules use.
 //!
-//! A view reads whatever tables it is given. Whether they are current, or one consistent picture, is up to who gives
-//! them. Lists are paged: at most [`PAGE_ITEMS_MAX`] items, those after the one named.
+//! A view is as current and as consistent as the tables it reads. Lists are paged: at most [`PAGE_ITEMS_MAX`] items,
+//! starting after a given one.
 
 use vs_core::{
     hash::Hash,
@@ -35,11 +35,11 @@ use super::{
 /// Most candidates named when an id or title is ambiguous.
 const CANDIDATES_MAX: usize = 10;
 
-/// What a person's way of naming a video means.
+/// The video that an id, a prefix of one or a title names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VideoMatch {
     One(Box<VideoRecord>),
-    /// Up to ten of those it may mean.
+    /// Up to ten candidates.
     Ambiguous(Vec<VideoRecord>),
     None,
 }
@@ -90,7 +90,7 @@ impl<'a> View<'a> {
         load::<Videos>(self.tables, &id)
     }
 
-    /// Videos in the order of their ids, those in the trash too.
+    /// Videos in the order of their ids, including those in the trash.
     pub fn videos(&self, after: Option<VideoId>, limit: u32) -> Read<Vec<VideoRecord>> {
         self.list::<Videos>(after, limit)
     }
@@ -125,7 +125,7 @@ impl<'a> View<'a> {
         load::<Assets>(self.tables, &id)
     }
 
-    /// Assets in the order of their ids, dead ones that have a record too.
+    /// Assets in the order of their ids, including dead ones that still have a record.
     pub fn assets(&self, after: Option<AssetId>, limit: u32) -> Read<Vec<AssetRecord>> {
         self.list::<Assets>(after, limit)
     }
@@ -144,7 +144,7 @@ impl<'a> View<'a> {
         })
     }
 
-    /// What a reader of a live asset needs before it asks for parts.
+    /// The manifest head of a live asset.
     pub fn head(&self, id: AssetId) -> Read<Option<ManifestHead>> {
         let live = self.asset(id)?.filter(|asset| asset.state == AssetState::Live);
         Ok(live.map(|asset| ManifestHead {
@@ -156,7 +156,7 @@ impl<'a> View<'a> {
         }))
     }
 
-    /// A part in its kept form.
+    /// An encoded part.
     pub fn part(
         &self,
         asset: AssetId,
@@ -168,8 +168,8 @@ impl<'a> View<'a> {
         Ok(load::<Parts>(self.tables, &(asset, version, ballot, track.to_owned(), no))?.map(|part| part.0))
     }
 
-    /// The parts of an asset's tracks, in order. One that is not there is an error: it was changed while it was read, or
-    /// the tables are damaged.
+    /// The parts of an asset's tracks, in order. A missing one is an error: the asset changed meanwhile, or the tables
+    /// are damaged.
     pub fn parts_of<'b>(&self, asset: &'b AssetRecord) -> impl Iterator<Item = Read<Part>> + use<'a, 'b> {
         let view = *self;
         let numbered = |track: &'b Track| (0..).zip(&track.parts).map(move |(no, named)| (track, no, named.hash));
@@ -177,11 +177,13 @@ impl<'a> View<'a> {
             let stored = view.part(asset.id, asset.version, track.ballot, &track.name, no)?;
             let named = stored.filter(|bytes| Hash::of(bytes) == hash);
             let part = named.and_then(|bytes| Part::decode(&bytes).ok());
-            part.ok_or_else(|| TableError::Read(format!("part {no} of {} of {} is not there", track.name, asset.id)))
+            part.ok_or_else(|| {
+                TableError::Read(format!("part {no} of track {} of {} is missing", track.name, asset.id))
+            })
         })
     }
 
-    /// Stand-ins and owed members of an asset, after the one named.
+    /// Replicas of an asset that are missing or on handoff nodes.
     pub fn misplaced_replicas(
         &self,
         asset: AssetId,
@@ -196,7 +198,7 @@ impl<'a> View<'a> {
         Ok(found.into_iter().map(|(row, ())| parts::from_row(row)).collect())
     }
 
-    /// The live asset that holds these bytes with these options, sound or not.
+    /// The live asset with this content and these options, damaged or not.
     pub fn asset_with_content(&self, content: &Hash, options: &TrackOptions) -> Read<Option<AssetRecord>> {
         match load::<Dedup>(self.tables, &dedup_key(content, options))? {
             Some(asset) => self.asset(asset),
@@ -208,7 +210,7 @@ impl<'a> View<'a> {
         load::<Uploads>(self.tables, &id)
     }
 
-    /// Uploads in the order of their ids, those that ended lately too.
+    /// Uploads in the order of their ids, including those that ended lately.
     pub fn uploads(&self, after: Option<UploadId>, limit: u32) -> Read<Vec<UploadRecord>> {
         self.list::<Uploads>(after, limit)
     }
@@ -222,7 +224,7 @@ impl<'a> View<'a> {
         load::<Nodes>(self.tables, &id)
     }
 
-    /// Nodes in the order of their ids, removed ones too.
+    /// Nodes in the order of their ids, including removed ones.
     pub fn nodes(&self, after: Option<NodeId>, limit: u32) -> Read<Vec<NodeRecord>> {
         self.list::<Nodes>(after, limit)
     }
@@ -250,8 +252,7 @@ impl<'a> View<'a> {
         layouts::epochs_in_use(self.tables)
     }
 
-    /// The first epoch by which chunks may be on the node or come to it: from the oldest that places an asset to the
-    /// current one.
+    /// The oldest epoch by which the node may hold or receive chunks, among those in use and the current one.
     pub fn first_epoch_placing_on(&self, node: NodeId) -> Read<Option<Epoch>> {
         let mut layouts = layouts::layouts_in_use(self.tables)?;
         layouts.extend(self.current_layout()?);
@@ -272,7 +273,7 @@ impl<'a> View<'a> {
         load::<Jobs>(self.tables, &id)
     }
 
-    /// Jobs in the order in which they began, those that ended lately too.
+    /// Jobs in the order in which they began, including those that ended lately.
     pub fn jobs(&self, after: Option<JobId>, limit: u32) -> Read<Vec<JobRecord>> {
         self.list::<Jobs>(after, limit)
     }
@@ -305,7 +306,7 @@ fn clamped(limit: u32) -> usize {
     usize::try_from(limit.min(PAGE_ITEMS_MAX)).unwrap_or(usize::MAX)
 }
 
-/// The keys of all videos whose id begins with `text`, when it can be the beginning of one. Hyphens may stand anywhere.
+/// The keys of all videos whose id begins with `text`, if it can be the prefix of one. Hyphens are ignored.
 fn prefix_range(text: &str) -> Option<(Vec<u8>, Vec<u8>)> {
     let nibbles: Option<Vec<u8>> = text.chars().filter(|c| *c != '-').map(nibble).collect();
     let nibbles = nibbles.filter(|nibbles| (ID_PREFIX_MIN..=32).contains(&nibbles.len()))?;

@@ -85,11 +85,11 @@ impl ChunkReport {
 
     /// Queries all nodes at once, each for the chunks listed for it.
     pub async fn collect<F: Future<Output = Vec<ReplicaState>> + Send>(
-        wanted: impl IntoIterator<Item = (NodeId, ChunkHash)>,
+        desired: impl IntoIterator<Item = (NodeId, ChunkHash)>,
         held: impl Fn(NodeId, Vec<ChunkHash>) -> F,
     ) -> Self {
         let mut lists: BTreeMap<NodeId, Vec<ChunkHash>> = BTreeMap::new();
-        wanted.into_iter().for_each(|(node, chunk)| lists.entry(node).or_default().push(chunk));
+        desired.into_iter().for_each(|(node, chunk)| lists.entry(node).or_default().push(chunk));
         let ask = |(node, mut list): (NodeId, Vec<ChunkHash>)| {
             list.sort_unstable();
             list.dedup();
@@ -148,9 +148,9 @@ pub(crate) type ClusterFingerprint = (Epoch, Vec<DiskReport>, OperatorHolds);
 /// Up to which layout moves are stopped, and jobs that an operator paused or cancelled.
 type OperatorHolds = (Epoch, Vec<(JobId, JobState)>);
 
-pub(crate) fn cluster_fingerprint(shell: &impl NodeHost) -> ClusterFingerprint {
-    let picture = shell.cluster_view();
-    (picture.epoch, picture.nodes.iter().map(disk_report).collect(), operator_holds(shell).unwrap_or_default())
+pub(crate) fn cluster_fingerprint(host: &impl NodeHost) -> ClusterFingerprint {
+    let cluster = host.cluster_view();
+    (cluster.epoch, cluster.nodes.iter().map(disk_report).collect(), operator_holds(host).unwrap_or_default())
 }
 
 /// The state of a node and its disks.
@@ -161,18 +161,18 @@ fn disk_report(node: &ClusterNode) -> DiskReport {
 }
 
 /// Of the nodes of a layout.
-pub(crate) fn disk_reports_in(shell: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
-    shell.cluster_view().nodes.iter().filter(|node| layout.contains(node.id)).map(disk_report).collect()
+pub(crate) fn disk_reports_in(host: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
+    host.cluster_view().nodes.iter().filter(|node| layout.contains(node.id)).map(disk_report).collect()
 }
 
 /// The first of these nodes that is down; suspect ones do not count.
-pub(crate) fn first_down_node(shell: &impl NodeHost, mut nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
-    let picture = shell.cluster_view();
-    nodes.find(|id| picture.node(*id).is_some_and(|node| node.state == NodeState::Down))
+pub(crate) fn first_down_node(host: &impl NodeHost, mut nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
+    let cluster = host.cluster_view();
+    nodes.find(|id| cluster.node(*id).is_some_and(|node| node.state == NodeState::Down))
 }
 
-fn operator_holds(shell: &impl NodeHost) -> Result<OperatorHolds, TableError> {
-    let state = shell.local_state();
+fn operator_holds(host: &impl NodeHost) -> Result<OperatorHolds, TableError> {
+    let state = host.local_state();
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
     let held_up = |job: &JobRecord| matches!(job.state, JobState::Paused | JobState::Cancelled);
     let held_up = jobs.iter().filter(|job| held_up(job)).map(|job| (job.id, job.state)).collect();
@@ -181,27 +181,27 @@ fn operator_holds(shell: &impl NodeHost) -> Result<OperatorHolds, TableError> {
 
 impl PassContext {
     /// None while this node does not lead, or the log has no entry of its term yet: its commits would be refused.
-    pub(crate) fn capture<S: NodeHost>(shell: &S, state: &S::State) -> Result<Option<Self>, TableError> {
-        let (picture, view) = (shell.cluster_view(), state.view());
-        let Some(term) = shell.leader_term() else { return Ok(None) };
+    pub(crate) fn capture<S: NodeHost>(host: &S, state: &S::State) -> Result<Option<Self>, TableError> {
+        let (cluster, view) = (host.cluster_view(), state.view());
+        let Some(term) = host.leader_term() else { return Ok(None) };
         if view.clock()?.term != term {
             return Ok(None);
         }
         let mut nodes = BTreeMap::new();
         for record in view.nodes(None, PAGE_ITEMS_MAX)? {
-            let told = picture.node(record.id);
-            let state = match told.map(|node| node.state) {
+            let reported = cluster.node(record.id);
+            let state = match reported.map(|node| node.state) {
                 _ if record.removed => NodeState::Out,
                 // the cluster view may be newer than the records
                 None | Some(NodeState::Out) => NodeState::Unknown,
                 Some(state) => state,
             };
-            let silent_ms = told.and_then(|node| node.heartbeat_age_ms).unwrap_or(0);
+            let silent_ms = reported.and_then(|node| node.heartbeat_age_ms).unwrap_or(0);
             let node = PassNode {
                 state,
                 silent_ms,
-                used_percent: told.map_or(0, ClusterNode::used_percent),
-                is_full: picture.target_state(record.id) == NodeState::Full,
+                used_percent: reported.map_or(0, ClusterNode::used_percent),
+                is_full: cluster.target_state(record.id) == NodeState::Full,
                 is_draining: record.desired_state != DesiredState::In,
             };
             nodes.insert(record.id, node);
@@ -209,9 +209,9 @@ impl PassContext {
         let setting = |name| view.setting(name);
         Ok(Some(Self {
             // of this very state, so that nodes are not told of less than was known
-            log_index: global_log_index(shell.incarnation(), state.applied_index()?),
+            log_index: global_log_index(host.incarnation(), state.applied_index()?),
             term,
-            layouts: shell.layouts().in_use(&view)?,
+            layouts: host.layouts().in_use(&view)?,
             nodes,
             moves_stopped: view.cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until),
             grace_ms: setting(SettingName::RepairGrace)?,
@@ -275,9 +275,9 @@ impl PassContext {
     /// What the nodes that are up report of these replicas.
     pub(crate) async fn query_chunks(
         &self,
-        shell: &impl NodeHost,
+        host: &impl NodeHost,
         asset: AssetId,
-        wanted: impl IntoIterator<Item = (NodeId, ChunkHash)>,
+        desired: impl IntoIterator<Item = (NodeId, ChunkHash)>,
         deep: bool,
     ) -> ChunkReport {
         let held = |node, chunks: Vec<ChunkHash>| async move {
@@ -285,9 +285,9 @@ impl PassContext {
                 return vec![ReplicaState::Unknown; chunks.len()];
             }
             let query = ChunkQuery { node, asset, log_index: self.log_index, verify_data: deep };
-            shell.query_chunks(query, &chunks).await
+            host.query_chunks(query, &chunks).await
         };
-        ChunkReport::collect(wanted, held).await
+        ChunkReport::collect(desired, held).await
     }
 
     fn nodes_that(&self, are: fn(NodeState) -> bool) -> impl Iterator<Item = NodeId> + '_ {
@@ -315,11 +315,11 @@ impl PassContext {
     }
 
     /// Whether the same nodes are up, and the layout is still the newest.
-    pub(crate) fn is_up_to_date(&self, picture: &ClusterView) -> bool {
-        let is_up = |id: NodeId| picture.node(id).is_some_and(|node| node.state.is_up());
+    pub(crate) fn is_up_to_date(&self, cluster: &ClusterView) -> bool {
+        let is_up = |id: NodeId| cluster.node(id).is_some_and(|node| node.state.is_up());
         let is_same =
             |(id, node): (&NodeId, &PassNode)| node.state == NodeState::Out || is_up(*id) == node.state.is_up();
-        self.current_layout().is_some_and(|layout| layout.epoch == picture.epoch) && self.nodes.iter().all(is_same)
+        self.current_layout().is_some_and(|layout| layout.epoch == cluster.epoch) && self.nodes.iter().all(is_same)
     }
 }
 
@@ -372,22 +372,22 @@ mod tests {
         let layout = layout(4, &[1, 2], 2);
         let states = [(1, NodeState::Up), (2, NodeState::Up), (3, NodeState::Down), (4, NodeState::Out)];
         let nodes = states.into_iter().map(|(id, state)| (NodeId(id), node(state))).collect();
-        let mut world = PassContext { layouts: Arc::new([layout]), nodes, ..PassContext::empty() };
-        let picture = |epoch, states: [NodeState; 3]| {
+        let mut context = PassContext { layouts: Arc::new([layout]), nodes, ..PassContext::empty() };
+        let cluster = |epoch, states: [NodeState; 3]| {
             let node = |(id, state)| ClusterNode { state, ..ClusterNode::unknown(NodeId(id)) };
             ClusterView { epoch: Epoch(epoch), nodes: (1..).zip(states).map(node).collect(), leader: None }
         };
-        assert!(world.is_up_to_date(&picture(4, [NodeState::Up, NodeState::Draining, NodeState::Down])));
-        assert!(!world.is_up_to_date(&picture(5, [NodeState::Up, NodeState::Up, NodeState::Down])));
+        assert!(context.is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Draining, NodeState::Down])));
+        assert!(!context.is_up_to_date(&cluster(5, [NodeState::Up, NodeState::Up, NodeState::Down])));
         assert!(
-            !world.is_up_to_date(&picture(4, [NodeState::Up, NodeState::Suspect, NodeState::Down])),
+            !context.is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Suspect, NodeState::Down])),
             "whoever reads from it waits"
         );
-        assert!(!world.is_up_to_date(&picture(4, [NodeState::Up; 3])), "it has what others lack");
+        assert!(!context.is_up_to_date(&cluster(4, [NodeState::Up; 3])), "it has what others lack");
 
-        assert!(!world.awaits_node(), "it is past the grace");
-        world.nodes.insert(NodeId(2), node(NodeState::Down));
-        assert!(world.awaits_node());
+        assert!(!context.awaits_node(), "it is past the grace");
+        context.nodes.insert(NodeId(2), node(NodeState::Down));
+        assert!(context.awaits_node());
     }
 
     #[test]

@@ -36,16 +36,16 @@ impl PartLocations {
         let layouts = subject.epochs.layouts();
         let (mut all, mut to_verify) = (ReplicaLocations::new(), ReplicaLocations::new());
         for group in part.groups(asset.id, asset.scheme) {
-            let (displaced, beside) = (subject.misplaced.of_group(&group), None);
+            let (displaced, fallback) = (subject.misplaced.of_group(&group), None);
             let (since, target) = (&layouts[0], &layouts[to]);
-            let placing = GroupPlacement {
+            let placement = GroupPlacement {
                 group: &group,
                 placed_layout: since,
                 target,
-                fallback_layout: beside,
+                fallback_layout: fallback,
                 displaced: &displaced,
             };
-            to_verify.extend(placing.replicas_to_verify());
+            to_verify.extend(placement.replicas_to_verify());
             all.extend(group.replica_locations(target).map(|(node, chunk)| (node, chunk.hash)));
         }
         if injected!(OldDroppedBeforeNewVerified) {
@@ -55,8 +55,8 @@ impl PartLocations {
     }
 }
 
-fn is_stored(said: &ChunkReport, (node, chunk): &(NodeId, ChunkHash)) -> bool {
-    said.status(*node, chunk) == ReplicaState::Stored
+fn is_stored(report: &ChunkReport, (node, chunk): &(NodeId, ChunkHash)) -> bool {
+    report.status(*node, chunk) == ReplicaState::Stored
 }
 
 impl<S: NodeHost> Repairer<S> {
@@ -66,7 +66,7 @@ impl<S: NodeHost> Repairer<S> {
     pub(crate) async fn commit_placement(
         &self,
         verified: VerificationCache,
-        world: &PassContext,
+        context: &PassContext,
         id: AssetId,
         epoch: Epoch,
     ) -> Result<bool, Unavailable> {
@@ -81,22 +81,22 @@ impl<S: NodeHost> Repairer<S> {
         if target.epoch != epoch {
             return Ok(false);
         }
-        let seen = cluster_fingerprint(&self.shell);
+        let seen = cluster_fingerprint(&self.host);
         let names: Vec<_> = part_ids(&asset).collect();
         let mut verifying = AssetVerification::new(names.len(), names.len());
         loop {
-            let step = verifying.next_step(disk_reports_in(&self.shell, target));
+            let step = verifying.next_step(disk_reports_in(&self.host, target));
             let (VerifyStep::Read(at) | VerifyStep::Recheck(at)) = step else {
                 if step == VerifyStep::Done {
                     break;
                 }
                 return Ok(false);
             };
-            let Some(part) = load_part(&self.shell.local_state(), &asset, names[at])? else { return Ok(false) };
+            let Some(part) = load_part(&self.host.local_state(), &asset, names[at])? else { return Ok(false) };
             let PartLocations { all, mut to_verify } = PartLocations::of(&subject, &asset, &part, to);
             if step == VerifyStep::Recheck(at) {
-                let said = now.query_chunks(&self.shell, id, all.iter().copied(), false).await;
-                if !all.iter().all(|pair| is_stored(&said, pair)) {
+                let report = now.query_chunks(&self.host, id, all.iter().copied(), false).await;
+                if !all.iter().all(|pair| is_stored(&report, pair)) {
                     return Ok(false);
                 }
                 continue;
@@ -108,35 +108,41 @@ impl<S: NodeHost> Repairer<S> {
             if to_verify.is_empty() {
                 continue;
             }
-            let said = now.query_chunks(&self.shell, id, to_verify.iter().copied(), true).await;
-            let (read, left): (Vec<_>, Vec<_>) = to_verify.into_iter().partition(|pair| is_stored(&said, pair));
+            let report = now.query_chunks(&self.host, id, to_verify.iter().copied(), true).await;
+            let (read, left): (Vec<_>, Vec<_>) = to_verify.into_iter().partition(|pair| is_stored(&report, pair));
             read.into_iter().for_each(|(node, chunk)| verified.lock().insert(id, node, chunk));
-            if !left.is_empty() || cluster_fingerprint(&self.shell) != seen {
+            if !left.is_empty() || cluster_fingerprint(&self.host) != seen {
                 return Ok(false);
             }
         }
-        let placed = Command::AssetPlaced { asset: id, version: asset.version, epoch: target.epoch, term: world.term };
-        match self.shell.propose(placed).await?.into_result() {
+        let placed =
+            Command::AssetPlaced { asset: id, version: asset.version, epoch: target.epoch, term: context.term };
+        match self.host.propose(placed).await?.into_result() {
             Ok(_) => {
                 verified.lock().forget(id);
-                self.shell.on_event(RepairEvent::PlacementCommitted { asset: id, epoch: target.epoch });
+                self.host.on_event(RepairEvent::PlacementCommitted { asset: id, epoch: target.epoch });
                 Ok(true)
             }
             Err(refused) => {
-                self.shell.on_event(RepairEvent::PlacementRefused { asset: id, refused: &refused });
+                self.host.on_event(RepairEvent::PlacementRefused { asset: id, refused: &refused });
                 Ok(false)
             }
         }
     }
 
-    pub(crate) async fn set_damaged(&self, world: &PassContext, id: AssetId, damaged: bool) -> Result<(), Unavailable> {
-        let asset = self.shell.local_state().view().asset(id)?;
+    pub(crate) async fn set_damaged(
+        &self,
+        context: &PassContext,
+        id: AssetId,
+        damaged: bool,
+    ) -> Result<(), Unavailable> {
+        let asset = self.host.local_state().view().asset(id)?;
         let Some(asset) = asset.filter(|asset| asset.damaged != damaged) else { return Ok(()) };
-        let command = Command::AssetDamaged { asset: id, version: asset.version, damaged, term: world.term };
-        match self.shell.propose(command).await?.into_result() {
-            Ok(_) if damaged => self.shell.on_event(RepairEvent::AssetDamaged(id)),
-            Ok(_) => self.shell.on_event(RepairEvent::AssetRecovered(id)),
-            Err(refused) => self.shell.on_event(RepairEvent::DamageRefused { asset: id, refused: &refused }),
+        let command = Command::AssetDamaged { asset: id, version: asset.version, damaged, term: context.term };
+        match self.host.propose(command).await?.into_result() {
+            Ok(_) if damaged => self.host.on_event(RepairEvent::AssetDamaged(id)),
+            Ok(_) => self.host.on_event(RepairEvent::AssetRecovered(id)),
+            Err(refused) => self.host.on_event(RepairEvent::DamageRefused { asset: id, refused: &refused }),
         }
         Ok(())
     }

@@ -44,25 +44,25 @@ impl<S: NodeHost> Repairer<S> {
     pub(crate) async fn run_node_jobs(&self) {
         let mut refused = BTreeMap::new();
         loop {
-            self.shell.sleep(POLL_INTERVAL).await;
+            self.host.sleep(POLL_INTERVAL).await;
             if !self.is_leader() {
                 refused.clear();
                 continue;
             }
             refused.retain(|_, at| self.since(*at) < RETRY_DELAY);
             let open = |job: &JobRecord| job.is_node_job() && !job.state.is_over();
-            let jobs = self.shell.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
+            let jobs = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
             if jobs.iter().any(open)
                 && let Err(error) = self.advance_node_jobs(&mut refused).await
             {
-                self.shell.on_event(RepairEvent::NodeJobsFailed(&error));
+                self.host.on_event(RepairEvent::NodeJobsFailed(&error));
             }
         }
     }
 
     /// Takes the steps that are due, and remembers when a step of a job was refused.
     async fn advance_node_jobs(&self, refused_at: &mut BTreeMap<JobId, Duration>) -> Result<(), Unavailable> {
-        let Some((world, state)) = self.load_context().await? else { return Ok(()) };
+        let Some((context, state)) = self.load_context().await? else { return Ok(()) };
         let steps = next_node_job_steps(state.view())?;
         for step in steps {
             let (NodeJobStep::Begin(id) | NodeJobStep::End(id) | NodeJobStep::Remove { job: id, .. }) = step;
@@ -70,7 +70,7 @@ impl<S: NodeHost> Repairer<S> {
                 continue;
             }
             let Some(job) = state.view().job(id)? else { continue };
-            let put = |job| Command::JobPut { job, term: world.term };
+            let put = |job| Command::JobPut { job, term: context.term };
             let command = match step {
                 NodeJobStep::Begin(_) => put(JobRecord { state: JobState::Running, ..job.clone() }),
                 NodeJobStep::End(_) => put(JobRecord { state: JobState::Done, ..job.clone() }),
@@ -79,14 +79,14 @@ impl<S: NodeHost> Repairer<S> {
                     Command::NodeRemove { node, layout, lost: false, job: Some(job) }
                 }
             };
-            if let Err(refused) = self.shell.propose(command).await?.into_result() {
-                refused_at.insert(id, self.shell.now());
-                self.shell.on_event(RepairEvent::NodeJobRefused { job: id, refused: &refused });
+            if let Err(refused) = self.host.propose(command).await?.into_result() {
+                refused_at.insert(id, self.host.now());
+                self.host.on_event(RepairEvent::NodeJobRefused { job: id, refused: &refused });
                 // logged once, however often it is refused
                 let note = JobNote::Text(refused.to_string());
                 if job.log.last().is_none_or(|(_, line)| *line != note) {
-                    let log = vec![(self.shell.wall_ms(), note)];
-                    self.shell.propose(put(JobRecord { log, ..job })).await?;
+                    let log = vec![(self.host.wall_ms(), note)];
+                    self.host.propose(put(JobRecord { log, ..job })).await?;
                 }
             }
         }
@@ -95,8 +95,8 @@ impl<S: NodeHost> Repairer<S> {
 
     /// The next layout without this node; none when the current one does not have it.
     async fn layout_without(&self, node: NodeId) -> Result<Option<Layout>, Unavailable> {
-        let Some(current) = self.shell.linearizable_state().await?.view().current_layout()? else { return Ok(None) };
-        let without = self.shell.run_blocking(move || next_layout::layout_without(&current, node)).await;
+        let Some(current) = self.host.linearizable_state().await?.view().current_layout()? else { return Ok(None) };
+        let without = self.host.run_blocking(move || next_layout::layout_without(&current, node)).await;
         without.ok_or_else(|| Unavailable(Failure::new(ErrorCode::Internal, "computing the new layout failed")))
     }
 }

@@ -53,7 +53,7 @@ impl<S: NodeHost> Repairer<S> {
     /// # Errors
     /// When the log cannot be written, or refuses the action.
     pub async fn apply_action(&self, order: OperatorAction) -> Result<(), Failure> {
-        let state = self.shell.linearizable_state().await?;
+        let state = self.host.linearizable_state().await?;
         let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).map_err(Unavailable::from)?;
         let current = state.view().current_epoch().map_err(Unavailable::from)?.unwrap_or_default();
         drop(state);
@@ -63,7 +63,7 @@ impl<S: NodeHost> Repairer<S> {
             OperatorAction::Pause(about) => match open(about) {
                 Some(job) => vec![control(job, JobAction::Pause)],
                 None => {
-                    let term = self.shell.leader_term().ok_or_else(not_leader)?;
+                    let term = self.host.leader_term().ok_or_else(not_leader)?;
                     vec![Command::JobPut {
                         job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
                         term,
@@ -78,7 +78,7 @@ impl<S: NodeHost> Repairer<S> {
             OperatorAction::StopMoves => vec![Command::MovesStop { epoch: current }],
         };
         for command in commands {
-            self.shell.propose(command).await?.into_result()?;
+            self.host.propose(command).await?.into_result()?;
         }
         let mut status = self.lock_status();
         match order {
@@ -127,7 +127,7 @@ const LOSSES_PER_PASS_MAX: usize = 1_000;
 
 /// Keeps all assets at their redundancy while this node leads.
 pub struct Repairer<S> {
-    pub(crate) shell: S,
+    pub(crate) host: S,
     status: Mutex<RepairStatus>,
     /// Skips the pause before the next pass.
     pub(crate) survey_requested: AtomicBool,
@@ -152,9 +152,9 @@ enum PassOutcome {
 }
 
 impl<S: NodeHost> Repairer<S> {
-    pub fn new(shell: S) -> Self {
+    pub fn new(host: S) -> Self {
         Self {
-            shell,
+            host,
             status: Mutex::default(),
             survey_requested: AtomicBool::new(false),
             throttle: WriteThrottle::default(),
@@ -182,21 +182,21 @@ impl<S: NodeHost> Repairer<S> {
         let mut rest_until = Duration::ZERO;
         let mut seen = ClusterFingerprint::default();
         loop {
-            self.shell.sleep(POLL_INTERVAL).await;
+            self.host.sleep(POLL_INTERVAL).await;
             if !self.is_leader() {
                 self.step_down(&mut term);
                 rest_until = Duration::ZERO;
                 continue;
             }
-            let now_seen = cluster_fingerprint(&self.shell);
+            let now_seen = cluster_fingerprint(&self.host);
             let is_to_look = self.survey_requested.swap(false, Relaxed) | (now_seen != seen);
             seen = now_seen;
-            let began = self.shell.now();
-            if rest_until > began && !is_to_look {
+            let started_at = self.host.now();
+            if rest_until > started_at && !is_to_look {
                 continue;
             }
             let ended = self.run_pass(&mut term).boxed().await;
-            let took = self.since(began);
+            let took = self.since(started_at);
             let rest = match ended {
                 Ok(Some(PassOutcome::MoreWork)) => Duration::ZERO,
                 Ok(Some(PassOutcome::Blocked)) => RETRY_DELAY_MIN.max(took * RETRY_DELAY_FACTOR),
@@ -206,65 +206,65 @@ impl<S: NodeHost> Repairer<S> {
                     Duration::ZERO
                 }
                 Err(error) => {
-                    self.shell.on_event(RepairEvent::PassFailed(&error));
+                    self.host.on_event(RepairEvent::PassFailed(&error));
                     RETRY_DELAY_MIN
                 }
             };
-            rest_until = self.shell.now() + rest;
+            rest_until = self.host.now() + rest;
         }
     }
 
     /// Forgets everything, because this node does not lead any more.
     fn step_down(&self, term: &mut Option<TermState>) {
         if term.take().is_some() {
-            self.shell.report_full_nodes(FullNodeReport::default());
+            self.host.report_full_nodes(FullNodeReport::default());
             *self.lock_status() = RepairStatus::default();
         }
         self.has_urgent_repairs.store(false, Relaxed);
     }
 
     pub(crate) fn since(&self, then: Duration) -> Duration {
-        self.shell.now().saturating_sub(then)
+        self.host.now().saturating_sub(then)
     }
 
     /// None while this node does not lead.
     async fn run_pass(&self, term: &mut Option<TermState>) -> Result<Option<PassOutcome>, Unavailable> {
-        let Some((mut world, state)) = self.load_context().await? else { return Ok(None) };
-        if term.as_ref().is_none_or(|term| term.number != world.term) {
-            *term = Some(TermState::new(&world));
+        let Some((mut context, state)) = self.load_context().await? else { return Ok(None) };
+        if term.as_ref().is_none_or(|term| term.number != context.term) {
+            *term = Some(TermState::new(&context));
         }
         let Some(term) = term else { return Ok(None) };
-        let began = self.shell.now();
-        world.mark_full(term.recently_full(began));
-        let survey = Survey::run(&self.shell, &world, &state, term.take_recent_failures(began)).boxed().await?;
-        let looking = self.since(began);
-        term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &world, &survey);
+        let started_at = self.host.now();
+        context.mark_full(term.recently_full(started_at));
+        let survey = Survey::run(&self.host, &context, &state, term.take_recent_failures(started_at)).boxed().await?;
+        let survey_time = self.since(started_at);
+        term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
         // the next steps may take hours
         drop(state);
-        self.publish_progress(term, &world, &survey).await?;
+        self.publish_progress(term, &context, &survey).await?;
         let is_stuck = !survey.waiting_for_node.is_empty() || !survey.waiting_for_space.is_empty();
         let mut pass = if is_stuck { PassOutcome::Blocked } else { PassOutcome::Idle };
         self.has_urgent_repairs.store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
         self.confirm_losses(&survey.lost).boxed().await?;
         if !survey.tasks.is_empty() {
-            pass = self.execute(term, &world, &survey, looking).boxed().await?;
+            pass = self.execute(term, &context, &survey, survey_time).boxed().await?;
         }
         for asset in &survey.readable_again {
-            self.set_damaged(&world, *asset, false).await?;
+            self.set_damaged(&context, *asset, false).await?;
         }
-        let seen = cluster_fingerprint(&self.shell);
+        let seen = cluster_fingerprint(&self.host);
         for (asset, epoch) in &survey.ready_to_place {
-            let placed = self.commit_placement(term.verified.clone(), &world, *asset, *epoch).boxed().await?;
+            let placed = self.commit_placement(term.verified.clone(), &context, *asset, *epoch).boxed().await?;
             pass = if placed { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
             // there may be something more urgent now
-            if cluster_fingerprint(&self.shell) != seen {
+            if cluster_fingerprint(&self.host) != seen {
                 return Ok(Some(PassOutcome::MoreWork));
             }
         }
         if pass == PassOutcome::Idle {
             term.on_idle();
         }
-        self.publish_progress(term, &world, &survey).await?;
+        self.publish_progress(term, &context, &survey).await?;
         Ok(Some(pass))
     }
 
@@ -274,17 +274,17 @@ impl<S: NodeHost> Repairer<S> {
         if assets.is_empty() {
             return Ok(());
         }
-        self.shell.sleep(LOSS_CONFIRM_DELAY).await;
-        let Some((world, state)) = self.load_context().await? else { return Ok(()) };
+        self.host.sleep(LOSS_CONFIRM_DELAY).await;
+        let Some((context, state)) = self.load_context().await? else { return Ok(()) };
         let some = &assets[..assets.len().min(LOSSES_PER_PASS_MAX)];
-        for asset in Survey::recheck_losses(&self.shell, &world, &state, some).await? {
-            self.set_damaged(&world, asset, true).await?;
+        for asset in Survey::recheck_losses(&self.host, &context, &state, some).await? {
+            self.set_damaged(&context, asset, true).await?;
         }
         Ok(())
     }
 
     pub(crate) fn is_leader(&self) -> bool {
-        self.shell.cluster_view().leader == Some(self.shell.node_id())
+        self.host.cluster_view().leader == Some(self.host.node_id())
     }
 
     /// The cluster and the metadata now; none while this node does not lead.
@@ -292,9 +292,9 @@ impl<S: NodeHost> Repairer<S> {
         if !self.is_leader() {
             return Ok(None);
         }
-        let state = self.shell.linearizable_state().await?;
-        let world = PassContext::capture(&self.shell, &state)?;
-        Ok(world.map(|world| (world, state)))
+        let state = self.host.linearizable_state().await?;
+        let context = PassContext::capture(&self.host, &state)?;
+        Ok(context.map(|context| (context, state)))
     }
 
     /// Runs all tasks that are not paused. An asset is committed as soon as its last task is done, so that its old
@@ -302,11 +302,11 @@ impl<S: NodeHost> Repairer<S> {
     async fn execute(
         &self,
         term: &mut TermState,
-        world: &PassContext,
+        context: &PassContext,
         survey: &Survey,
-        looking: Duration,
+        survey_time: Duration,
     ) -> Result<PassOutcome, Unavailable> {
-        let began = self.shell.now();
+        let started_at = self.host.now();
         let mut ahead = RemainingTasks::of(survey);
         let mut moved = false;
         term.forget_failures();
@@ -314,10 +314,10 @@ impl<S: NodeHost> Repairer<S> {
         let mut allowed = allowed.into_iter();
         let (mut open, mut running) = (FuturesUnordered::new(), 0);
         loop {
-            let begun = allowed.by_ref().take(world.concurrency - running);
-            let begun: Vec<_> = begun.map(|task| self.run_throttled(task, world).boxed()).collect();
-            running += begun.len();
-            open.extend(begun);
+            let started = allowed.by_ref().take(context.concurrency - running);
+            let started: Vec<_> = started.map(|task| self.run_throttled(task, context).boxed()).collect();
+            running += started.len();
+            open.extend(started);
             let (task, done) = match open.next().await {
                 None => break,
                 Some(Completion::Placement(placed)) => {
@@ -332,18 +332,20 @@ impl<S: NodeHost> Repairer<S> {
             let is_done = done.error.is_none();
             self.record_result(term, task, done);
             if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
-                let placing = self.commit_placement(term.verified.clone(), world, task.asset, epoch);
-                open.push(placing.map(Completion::Placement).boxed());
+                let placement = self.commit_placement(term.verified.clone(), context, task.asset, epoch);
+                open.push(placement.map(Completion::Placement).boxed());
             }
-            let now = self.shell.now();
+            let now = self.host.now();
             if term.since_last_report(now) >= PROGRESS_INTERVAL {
-                self.publish_progress(term, world, survey).await?;
+                self.publish_progress(term, context, survey).await?;
             }
-            if !term.is_allowed(task.kind) || term.yields_to_repair(task, looking, now) {
+            if !term.is_allowed(task.kind) || term.yields_to_repair(task, survey_time, now) {
                 break;
             }
             // a change in the cluster matters more than the rest of the list
-            if self.since(began) > RESURVEY_AFTER_MIN.max(looking) && !world.is_up_to_date(&self.shell.cluster_view()) {
+            if self.since(started_at) > RESURVEY_AFTER_MIN.max(survey_time)
+                && !context.is_up_to_date(&self.host.cluster_view())
+            {
                 break;
             }
         }
@@ -352,58 +354,58 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     fn record_result(&self, term: &mut TermState, task: &CopyTask, done: TaskResult) {
-        let (now, asset) = (self.shell.now(), task.asset);
+        let (now, asset) = (self.host.now(), task.asset);
         for (node, chunk, bytes) in done.written {
-            self.shell.on_event(RepairEvent::Copied { purpose: task.kind.purpose(), asset, node, chunk, bytes });
+            self.host.on_event(RepairEvent::Copied { purpose: task.kind.purpose(), asset, node, chunk, bytes });
             term.written((task.kind, asset), node, chunk, bytes.into(), now);
         }
         match &done.error {
             Some(failure) => {
-                self.shell.on_event(RepairEvent::TaskFailed { asset, failure });
+                self.host.on_event(RepairEvent::TaskFailed { asset, failure });
                 term.failed(task, failure, &done.full_nodes, now);
             }
             None => term.done(task),
         }
     }
 
-    async fn run_throttled<'a>(&self, task: &'a CopyTask, world: &PassContext) -> Completion<'a> {
-        self.acquire_quota(task.bytes(), world).await;
-        Completion::Task(task, task.run(&self.shell, world).await)
+    async fn run_throttled<'a>(&self, task: &'a CopyTask, context: &PassContext) -> Completion<'a> {
+        self.acquire_quota(task.bytes(), context).await;
+        Completion::Task(task, task.run(&self.host, context).await)
     }
 
     /// Waits until so many bytes may be written at the configured rate, which is read again: a pass may take hours.
-    pub(crate) async fn acquire_quota(&self, bytes: u64, world: &PassContext) {
-        let rate = || self.shell.local_state().view().setting(SettingName::RepairRate).unwrap_or(world.bytes_per_s);
-        self.throttle.acquire(&self.shell, bytes, rate).await;
+    pub(crate) async fn acquire_quota(&self, bytes: u64, context: &PassContext) {
+        let rate = || self.host.local_state().view().setting(SettingName::RepairRate).unwrap_or(context.bytes_per_s);
+        self.throttle.acquire(&self.host, bytes, rate).await;
     }
 
     /// Writes the progress to the status and to the log.
     async fn publish_progress(
         &self,
         term: &mut TermState,
-        world: &PassContext,
+        context: &PassContext,
         survey: &Survey,
     ) -> Result<(), Unavailable> {
-        self.publish_status(term, world, survey);
-        for job in term.unreported_jobs(self.shell.now()) {
-            let put = self.shell.propose(Command::JobPut { job: job.clone(), term: world.term }).await?;
+        self.publish_status(term, context, survey);
+        for job in term.unreported_jobs(self.host.now()) {
+            let put = self.host.propose(Command::JobPut { job: job.clone(), term: context.term }).await?;
             match put.into_result() {
                 Ok(Response::Job { id, state }) => term.job_reported(JobRecord { id, state, ..job }),
                 Ok(_) => {}
                 Err(refused) => {
                     // somebody ended the job: the next survey opens another if needed
-                    self.shell.on_event(RepairEvent::JobRefused(&refused));
+                    self.host.on_event(RepairEvent::JobRefused(&refused));
                     term.drop_job(&job);
                 }
             }
         }
-        self.publish_status(term, world, survey);
+        self.publish_status(term, context, survey);
         Ok(())
     }
 
-    fn publish_status(&self, term: &mut TermState, world: &PassContext, survey: &Survey) {
-        let status = term.status(world, survey, self.shell.now());
-        self.shell.report_full_nodes(status.full_nodes.clone());
+    fn publish_status(&self, term: &mut TermState, context: &PassContext, survey: &Survey) {
+        let status = term.status(context, survey, self.host.now());
+        self.host.report_full_nodes(status.full_nodes.clone());
         *self.lock_status() = status;
     }
 }

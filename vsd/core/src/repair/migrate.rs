@@ -69,7 +69,7 @@ const FOUND_COST_DIVISOR: u64 = 4;
 /// The migration of one asset.
 struct Migration<'a, S> {
     repairer: &'a Repairer<S>,
-    world: PassContext,
+    context: PassContext,
     asset: AssetRecord,
     /// Layouts of the current version.
     epochs: LayoutHistory,
@@ -115,61 +115,61 @@ impl<S: NodeHost> Repairer<S> {
             let rest = match self.migrate_one(&mut memory).boxed().await {
                 Ok(rest) => rest,
                 Err(MigrationError::Failed(failure)) => {
-                    self.shell.on_event(RepairEvent::MigrationFailed(&failure));
+                    self.host.on_event(RepairEvent::MigrationFailed(&failure));
                     SCAN_DELAY_MIN
                 }
                 Err(MigrationError::JobEnded) => Duration::ZERO,
                 Err(MigrationError::Meta(error)) => {
-                    self.shell.on_event(RepairEvent::MigrationScanFailed(&error));
+                    self.host.on_event(RepairEvent::MigrationScanFailed(&error));
                     SCAN_DELAY_MIN
                 }
             };
-            self.shell.sleep(rest).await;
+            self.host.sleep(rest).await;
         }
     }
 
     /// Migrates the next asset; returns the pause before the next scan.
     async fn migrate_one(&self, memory: &mut MigrationHistory) -> Result<Duration, MigrationError> {
-        let Some((world, state)) = self.load_context().await? else {
+        let Some((context, state)) = self.load_context().await? else {
             *memory = MigrationHistory::default();
             return Ok(SCAN_DELAY_MIN);
         };
-        let began = self.shell.now();
-        let (asset, wanted, job) = match self.next_to_migrate(&world, &state, memory).await? {
+        let started_at = self.host.now();
+        let (asset, desired, job) = match self.next_to_migrate(&context, &state, memory).await? {
             NextMigration::Idle => {
                 memory.failed.retain(|_, at| self.since(*at) < RETRY_DELAY);
                 let pending = |asset| state.view().asset(asset).ok().flatten()?.pending;
                 memory
                     .pending_since
                     .retain(|(asset, version), _| pending(*asset).is_some_and(|is| is.version == *version));
-                return Ok(SCAN_DELAY_MIN.max(self.since(began) * SCAN_DELAY_FACTOR));
+                return Ok(SCAN_DELAY_MIN.max(self.since(started_at) * SCAN_DELAY_FACTOR));
             }
             NextMigration::Rescan => return Ok(Duration::ZERO),
-            NextMigration::Migrate(asset, wanted, job) => (*asset, wanted, job),
+            NextMigration::Migrate(asset, desired, job) => (*asset, desired, job),
         };
         let (Some(epochs), Some(layout)) =
-            (world.layouts_since(asset.placement_epoch), world.current_layout().cloned())
+            (context.layouts_since(asset.placement_epoch), context.current_layout().cloned())
         else {
             return Ok(SCAN_DELAY_MIN);
         };
         let begin =
-            Command::VersionBegin { asset: asset.id, scheme: wanted.scheme, epoch: layout.epoch, term: world.term };
-        let begun = match self.shell.propose(begin).await?.into_result() {
-            Ok(begun) => begun,
+            Command::VersionBegin { asset: asset.id, scheme: desired.scheme, epoch: layout.epoch, term: context.term };
+        let started = match self.host.propose(begin).await?.into_result() {
+            Ok(started) => started,
             Err(refused) => {
-                memory.failed.insert(asset.id, self.shell.now());
+                memory.failed.insert(asset.id, self.host.now());
                 if let Some(job) = job {
                     let job =
                         JobRecord { state: JobState::Failed, description: because(&job.description, &refused), ..*job };
-                    self.shell.propose(Command::JobPut { job, term: world.term }).await?;
+                    self.host.propose(Command::JobPut { job, term: context.term }).await?;
                 }
                 return Err(Failure::from(refused).into());
             }
         };
-        let Response::Pending { version, ballot, scheme, epoch, .. } = begun else { return Ok(SCAN_DELAY_MIN) };
+        let Response::Pending { version, ballot, scheme, epoch, .. } = started else { return Ok(SCAN_DELAY_MIN) };
         // Nodes must not be told an older log index than that of the pending version: garbage collection could delete
         // chunks that it relies on.
-        let Some((world, state)) = self.load_context().await? else { return Ok(SCAN_DELAY_MIN) };
+        let Some((context, state)) = self.load_context().await? else { return Ok(SCAN_DELAY_MIN) };
         let pending = PendingVersion { version, scheme, epoch };
         let title = state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
         let what: String = format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
@@ -187,7 +187,7 @@ impl<S: NodeHost> Repairer<S> {
         };
         let mut migration = Migration {
             repairer: self,
-            world,
+            context,
             asset,
             epochs,
             pending,
@@ -195,12 +195,12 @@ impl<S: NodeHost> Repairer<S> {
             layout,
             placed: Vec::new(),
             job,
-            reported_at: self.shell.now(),
+            reported_at: self.host.now(),
         };
         let ended = migration.run().boxed().await;
         // a cancelled migration may start again at once
         if ended.as_ref().is_err_and(|broken| !matches!(broken, MigrationError::JobEnded)) {
-            memory.failed.insert(migration.asset.id, self.shell.now());
+            memory.failed.insert(migration.asset.id, self.host.now());
         }
         ended.map(|()| Duration::ZERO)
     }
@@ -213,12 +213,12 @@ impl<S: NodeHost> Migration<'_, S> {
             Err(MigrationError::JobEnded) => return Err(MigrationError::JobEnded),
             ended => ended,
         };
-        let (id, version, term) = (self.asset.id, self.pending.version, self.world.term);
+        let (id, version, term) = (self.asset.id, self.pending.version, self.context.term);
         let committed = match ended {
             Ok(tracks) => {
                 let commit = Command::VersionCommit { asset: id, version, tracks, term };
                 self.repairer
-                    .shell
+                    .host
                     .propose(commit)
                     .await?
                     .into_result()
@@ -229,11 +229,11 @@ impl<S: NodeHost> Migration<'_, S> {
         };
         self.job.state = if committed.is_ok() { JobState::Done } else { JobState::Failed };
         match &committed {
-            Ok(()) => self.repairer.shell.on_event(RepairEvent::Migrated { asset: id, scheme: self.pending.scheme }),
+            Ok(()) => self.repairer.host.on_event(RepairEvent::Migrated { asset: id, scheme: self.pending.scheme }),
             Err(why) => {
                 self.job.description = because(&self.job.description, why);
                 let abort = Command::VersionAbort { asset: id, version, term };
-                self.repairer.shell.propose(abort).await?;
+                self.repairer.host.propose(abort).await?;
             }
         }
         match self.report_progress().await {
@@ -261,21 +261,21 @@ impl<S: NodeHost> Migration<'_, S> {
             return Ok(());
         }
         let mut verifying = AssetVerification::new(0, 1);
-        let mut began = self.repairer.shell.now();
+        let mut started_at = self.repairer.host.now();
         loop {
-            let step = verifying.next_step(disk_reports_in(&self.repairer.shell, &self.layout));
+            let step = verifying.next_step(disk_reports_in(&self.repairer.host, &self.layout));
             if step == VerifyStep::Done {
                 return Ok(());
             }
-            let Some((world, _)) = self.repairer.load_context().await? else { return Err(gone().into()) };
-            let said =
-                world.query_chunks(&self.repairer.shell, self.asset.id, self.placed.iter().copied(), false).await;
+            let Some((context, _)) = self.repairer.load_context().await? else { return Err(gone().into()) };
+            let report =
+                context.query_chunks(&self.repairer.host, self.asset.id, self.placed.iter().copied(), false).await;
             let state = |(node, chunk): &(NodeId, ChunkHash)| {
-                required_replica(world.node_state(*node), said.status(*node, chunk), world.is_in_layout(*node))
+                required_replica(context.node_state(*node), report.status(*node, chunk), context.is_in_layout(*node))
             };
             let states: Vec<_> = self.placed.iter().map(state).collect();
             let has_to_wait = step == VerifyStep::GiveUp || states.contains(&ReplicaState::Unknown);
-            let is_late = self.repairer.since(began) > Duration::from_millis(world.grace_ms) + RETRY_DELAY;
+            let is_late = self.repairer.since(started_at) > Duration::from_millis(context.grace_ms) + RETRY_DELAY;
             if states.contains(&ReplicaState::Missing) {
                 return Err(gone().into());
             }
@@ -288,12 +288,12 @@ impl<S: NodeHost> Migration<'_, S> {
             }
             if has_to_wait {
                 verifying.restart_after_wait();
-                self.repairer.shell.sleep(PROGRESS_INTERVAL).await;
+                self.repairer.host.sleep(PROGRESS_INTERVAL).await;
                 self.report_progress().await?;
-                let before = self.repairer.shell.now();
+                let before = self.repairer.host.now();
                 self.wait_while_paused().await?;
                 // a pause does not count as a delay
-                began += self.repairer.since(before);
+                started_at += self.repairer.since(before);
             }
         }
     }
@@ -302,7 +302,7 @@ impl<S: NodeHost> Migration<'_, S> {
         let old = self.asset.tracks[at].clone();
         let mut builder = TrackBuilder::new(old.clone(), self.ballot, self.pending.scheme);
         for name in part_ids(&self.asset).filter(|(track, _)| *track == at) {
-            let state = self.repairer.shell.local_state();
+            let state = self.repairer.host.local_state();
             let part = load_part(&state, &self.asset, name)?
                 .ok_or_else(|| integrity_failure("a manifest part of the video is missing"))?;
             drop(state);
@@ -341,7 +341,7 @@ impl<S: NodeHost> Migration<'_, S> {
                 let chunk = match read.next() {
                     Some(chunk) => chunk,
                     None => {
-                        let some: Vec<_> = groups.by_ref().take(self.world.concurrency).collect();
+                        let some: Vec<_> = groups.by_ref().take(self.context.concurrency).collect();
                         if some.is_empty() {
                             return Err(integrity_failure("a segment lists more chunks than its groups contain").into());
                         }
@@ -359,11 +359,11 @@ impl<S: NodeHost> Migration<'_, S> {
 
     /// The data chunks of these groups, in order.
     async fn read(&self, groups: &[ChunkGroup]) -> Result<Vec<Bytes>, Failure> {
-        let (nodes, away) = self.world.readable_and_silent();
+        let (nodes, away) = self.context.readable_and_silent();
         let known = ReadContext { layouts: self.epochs.layouts(), nodes: &nodes, unavailable: &away, misplaced: &[] };
         let read = |group: &ChunkGroup| {
             let (want, group) = ((0..group.data_count).collect::<Vec<_>>(), group.clone());
-            async move { read_group(&self.repairer.shell, self.asset.id, &group, &want, &known).await.members }.boxed()
+            async move { read_group(&self.repairer.host, self.asset.id, &group, &want, &known).await.members }.boxed()
         };
         let read = join_all(groups.iter().map(read)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
         Ok(read.into_iter().flatten().collect())
@@ -375,7 +375,7 @@ impl<S: NodeHost> Migration<'_, S> {
         track: &Track,
         groups: Vec<GroupData>,
     ) -> Result<(), MigrationError> {
-        for some in groups.chunks(self.world.concurrency) {
+        for some in groups.chunks(self.context.concurrency) {
             self.wait_for_repairs().await?;
             let mut writing: FuturesUnordered<_> =
                 some.iter().map(|group| self.write_group(track, group).boxed()).collect();
@@ -408,7 +408,7 @@ impl<S: NodeHost> Migration<'_, S> {
     ) -> Result<(u64, StoredGroup, WrittenReplicas), Failure> {
         let (asset, scheme, name, no) = (self.asset.id, self.pending.scheme, track.name.clone(), group.no);
         let gathered = group.clone();
-        let encoded = self.repairer.shell.run_blocking(move || gathered.encode(asset, &name, scheme)).await;
+        let encoded = self.repairer.host.run_blocking(move || gathered.encode(asset, &name, scheme)).await;
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
         let places = self.layout.nodes_for(&placed.key, placed.width);
         let write = |(place, node): (usize, NodeId)| {
@@ -428,23 +428,23 @@ impl<S: NodeHost> Migration<'_, S> {
 
     /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while a node restarts.
     async fn write_member(&self, node: NodeId, chunk: ChunkRef, bytes: Bytes) -> Result<(), Failure> {
-        let (shell, asset) = (&self.repairer.shell, self.asset.id);
-        if !self.world.node_state(node).is_up() {
+        let (host, asset) = (&self.repairer.host, self.asset.id);
+        if !self.context.node_state(node).is_up() {
             return Err(Failure::new(ErrorCode::Unreachable, format!("{node} is not up")));
         }
-        let question = ChunkQuery { node, asset, log_index: self.world.log_index, verify_data: true };
-        let patience = PUT_RETRY_BUDGET.min(Duration::from_millis(self.world.grace_ms));
-        let began = shell.now();
+        let question = ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
+        let patience = PUT_RETRY_BUDGET.min(Duration::from_millis(self.context.grace_ms));
+        let started_at = host.now();
         loop {
-            if shell.query_chunks(question, &[chunk.hash]).await == [ReplicaState::Stored] {
-                self.repairer.acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.world).await;
+            if host.query_chunks(question, &[chunk.hash]).await == [ReplicaState::Stored] {
+                self.repairer.acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.context).await;
                 return Ok(());
             }
-            self.repairer.acquire_quota(chunk.bytes.into(), &self.world).await;
-            match shell.put_chunk(node, asset, chunk.hash, bytes.clone(), self.world.log_index, PUT_TIMEOUT).await {
+            self.repairer.acquire_quota(chunk.bytes.into(), &self.context).await;
+            match host.put_chunk(node, asset, chunk.hash, bytes.clone(), self.context.log_index, PUT_TIMEOUT).await {
                 Ok(()) => break,
-                Err(PutError::Failed(_)) if self.repairer.since(began) < patience => {
-                    shell.sleep(PROGRESS_INTERVAL).await
+                Err(PutError::Failed(_)) if self.repairer.since(started_at) < patience => {
+                    host.sleep(PROGRESS_INTERVAL).await
                 }
                 Err(error) => {
                     let refused = Failure::new(ErrorCode::Unreachable, format!("{node} did not store a chunk"));
@@ -452,7 +452,7 @@ impl<S: NodeHost> Migration<'_, S> {
                 }
             }
         }
-        shell.on_event(RepairEvent::Copied {
+        host.on_event(RepairEvent::Copied {
             purpose: Purpose::Migrate,
             asset,
             node,
@@ -466,15 +466,15 @@ impl<S: NodeHost> Migration<'_, S> {
     /// asset, which a pending version prevents.
     async fn wait_for_repairs(&self) -> Result<(), Failure> {
         while self.repairer.has_urgent_repairs.load(Relaxed) {
-            let placing = self.epochs.layouts().first().into_iter().chain([&self.layout]);
-            let nodes = placing.flat_map(|layout| &layout.nodes).map(|node| node.id);
-            if let Some(down) = first_down_node(&self.repairer.shell, nodes) {
+            let placement = self.epochs.layouts().first().into_iter().chain([&self.layout]);
+            let nodes = placement.flat_map(|layout| &layout.nodes).map(|node| node.id);
+            if let Some(down) = first_down_node(&self.repairer.host, nodes) {
                 return Err(Failure::new(
                     ErrorCode::Unreachable,
                     format!("{down} is down: migration stopped so that repairs run first"),
                 ));
             }
-            self.repairer.shell.sleep(POLL_INTERVAL).await;
+            self.repairer.host.sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
@@ -486,15 +486,15 @@ impl<S: NodeHost> Migration<'_, S> {
             ballot: self.ballot,
             part: part.bytes,
         };
-        self.repairer.shell.propose(put).await?.into_result().map_err(Failure::from)?;
+        self.repairer.host.propose(put).await?.into_result().map_err(Failure::from)?;
         Ok(())
     }
 
     /// Writes the progress to the log, and reads whether the job is paused.
     async fn report_progress(&mut self) -> Result<(), MigrationError> {
-        self.reported_at = self.repairer.shell.now();
-        let put = Command::JobPut { job: self.job.clone(), term: self.world.term };
-        match self.repairer.shell.propose(put).await?.into_result() {
+        self.reported_at = self.repairer.host.now();
+        let put = Command::JobPut { job: self.job.clone(), term: self.context.term };
+        match self.repairer.host.propose(put).await?.into_result() {
             Ok(Response::Job { id, state }) => (self.job.id, self.job.state) = (id, state),
             Err(_) if self.job.id != JobId::default() => return Err(MigrationError::JobEnded),
             Ok(_) | Err(_) => {}
@@ -504,8 +504,8 @@ impl<S: NodeHost> Migration<'_, S> {
 
     async fn wait_while_paused(&mut self) -> Result<(), MigrationError> {
         while self.job.state == JobState::Paused {
-            self.repairer.shell.sleep(PROGRESS_INTERVAL).await;
-            let job = self.repairer.shell.linearizable_state().await?.view().job(self.job.id)?;
+            self.repairer.host.sleep(PROGRESS_INTERVAL).await;
+            let job = self.repairer.host.linearizable_state().await?.view().job(self.job.id)?;
             self.job.state = job.map_or(JobState::Failed, |job| job.state);
         }
         if self.job.state.is_over() { Err(MigrationError::JobEnded) } else { Ok(()) }

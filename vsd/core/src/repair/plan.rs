@@ -78,12 +78,12 @@ fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool)
 /// that data that fits nowhere else stays. At least as many members are required as reading takes: an asset on too few
 /// nodes waits until its scheme is changed.
 #[must_use]
-pub fn target_layout(scheme: Scheme, layouts: &[Layout], presence: impl Fn(NodeId) -> NodeState) -> Option<&Layout> {
+pub fn target_layout(scheme: Scheme, layouts: &[Layout], state_of: impl Fn(NodeId) -> NodeState) -> Option<&Layout> {
     let (since, newest) = (layouts.first()?, layouts.last()?);
     let is_to_go = |id| newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out);
     let needed =
-        usable_width(scheme, since, |id| presence(id) != NodeState::Out && !is_to_go(id)).max(scheme.data_count());
-    let has_room = |layout: &&Layout| usable_width(scheme, layout, |id| presence(id) != NodeState::Out) >= needed;
+        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_to_go(id)).max(scheme.data_count());
+    let has_room = |layout: &&Layout| usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed;
     layouts.iter().rev().find(has_room).or(Some(since))
 }
 
@@ -113,11 +113,11 @@ impl GroupPlacement<'_> {
     pub fn replicas_to_query(&self) -> Vec<(NodeId, ChunkHash)> {
         let layouts = [self.placed_layout, self.target].into_iter().chain(self.fallback_layout);
         let placed = layouts.flat_map(|layout| self.group.replica_locations(layout));
-        let stand_ins = self.handoffs();
-        let mut asked: Vec<_> = placed.map(|(node, chunk)| (node, chunk.hash)).chain(stand_ins).collect();
-        asked.sort_unstable();
-        asked.dedup();
-        asked
+        let handoffs = self.handoffs();
+        let mut queries: Vec<_> = placed.map(|(node, chunk)| (node, chunk.hash)).chain(handoffs).collect();
+        queries.sort_unstable();
+        queries.dedup();
+        queries
     }
 
     fn handoffs(&self) -> impl Iterator<Item = (NodeId, ChunkHash)> + '_ {
@@ -126,13 +126,13 @@ impl GroupPlacement<'_> {
 
     pub fn plan_repair(
         &self,
-        presence: impl Fn(NodeId) -> NodeState,
+        state_of: impl Fn(NodeId) -> NodeState,
         held: impl Fn(NodeId, &ChunkHash) -> ReplicaState,
     ) -> RepairPlan {
         let good =
-            |node: NodeId, chunk: &ChunkHash| presence(node).is_up() && held(node, chunk) == ReplicaState::Stored;
+            |node: NodeId, chunk: &ChunkHash| state_of(node).is_up() && held(node, chunk) == ReplicaState::Stored;
         let reach = self.reachable_replicas(&good);
-        let mut finding = RepairPlan {
+        let mut plan = RepairPlan {
             health: match () {
                 () if !reach.is_readable => GroupHealth::Missing,
                 () if reach.is_whole => GroupHealth::Healthy,
@@ -144,26 +144,26 @@ impl GroupPlacement<'_> {
         };
         for (place, (node, chunk)) in self.group.replica_locations(self.target).enumerate() {
             match held(node, &chunk.hash) {
-                _ if !presence(node).is_up() => finding.waiting_for.push(node),
+                _ if !state_of(node).is_up() => plan.waiting_for.push(node),
                 ReplicaState::Stored => {}
                 ReplicaState::Missing | ReplicaState::Damaged => {
-                    finding.writes.push((node, self.group.member_at(place)));
+                    plan.writes.push((node, self.group.member_at(place)));
                 }
-                ReplicaState::Unknown => finding.waiting_for.push(node),
+                ReplicaState::Unknown => plan.waiting_for.push(node),
             }
         }
-        if let Some(beside) = self.fallback_layout.filter(|_| !finding.waiting_for.is_empty() && !reach.is_whole) {
+        if let Some(fallback) = self.fallback_layout.filter(|_| !plan.waiting_for.is_empty() && !reach.is_whole) {
             let lacks = |node, chunk: &ChunkHash| {
-                presence(node).is_up() && matches!(held(node, chunk), ReplicaState::Missing | ReplicaState::Damaged)
+                state_of(node).is_up() && matches!(held(node, chunk), ReplicaState::Missing | ReplicaState::Damaged)
             };
-            for (place, (node, chunk)) in self.group.replica_locations(beside).enumerate() {
+            for (place, (node, chunk)) in self.group.replica_locations(fallback).enumerate() {
                 let write = (node, self.group.member_at(place));
-                if lacks(node, &chunk.hash) && !finding.writes.contains(&write) {
-                    finding.writes.push(write);
+                if lacks(node, &chunk.hash) && !plan.writes.contains(&write) {
+                    plan.writes.push(write);
                 }
             }
         }
-        finding
+        plan
     }
 
     /// Whether the nodes that are `up` can restore the group, wherever its members are.
@@ -173,10 +173,10 @@ impl GroupPlacement<'_> {
         held: impl Fn(NodeId, &ChunkHash) -> ReplicaState,
     ) -> Recoverability {
         let is_there = |member: &&ChunkRef| up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored);
-        let mut said = self.group.members.iter().flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
+        let mut report = self.group.members.iter().flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
         match self.group.members.iter().filter(is_there).count() {
             members if members >= self.group.data_count => Recoverability::Yes,
-            _ if said.any(|held| held == ReplicaState::Unknown) => Recoverability::Unknown,
+            _ if report.any(|held| held == ReplicaState::Unknown) => Recoverability::Unknown,
             _ => Recoverability::Lost,
         }
     }
@@ -278,14 +278,14 @@ mod tests {
         let group = ChunkGroup::replicated(ChunkRef { hash: Hash::of(b"a"), bytes: 1 }, 3);
         let to_verify = |since: &[u64], target: &[u64]| {
             let (since, target) = (layout(1, since), layout(2, target));
-            let placing = GroupPlacement {
+            let placement = GroupPlacement {
                 group: &group,
                 placed_layout: &since,
                 target: &target,
                 fallback_layout: None,
                 displaced: &[],
             };
-            placing.replicas_to_verify().into_iter().map(|(node, _)| node.0).collect::<BTreeSet<_>>()
+            placement.replicas_to_verify().into_iter().map(|(node, _)| node.0).collect::<BTreeSet<_>>()
         };
         assert_eq!(to_verify(&[1, 2, 3], &[1, 2, 4]), [4].into(), "the third copy is on another node");
         assert_eq!(to_verify(&[1, 2], &[1]), [1].into(), "the only copy there will be");
@@ -320,7 +320,7 @@ mod tests {
         );
         let groups = (0..200).map(|stripe| ChunkGroup { key: Hash::of(&[stripe]), ..self::stripe() });
         for group in groups {
-            let placing = GroupPlacement {
+            let placement = GroupPlacement {
                 group: &group,
                 placed_layout: &since,
                 target: &target,
@@ -331,11 +331,11 @@ mod tests {
             let held = |node, chunk: &ChunkHash| {
                 if before.contains(&(node, *chunk)) { ReplicaState::Stored } else { ReplicaState::Missing }
             };
-            let finding = placing.plan_repair(up, held);
-            assert_eq!((finding.health, finding.waiting_for.len()), (GroupHealth::Healthy, 0));
-            assert!(finding.writes.iter().all(|(node, _)| *node != NodeId(1)));
+            let plan = placement.plan_repair(up, held);
+            assert_eq!((plan.health, plan.waiting_for.len()), (GroupHealth::Healthy, 0));
+            assert!(plan.writes.iter().all(|(node, _)| *node != NodeId(1)));
             let leaves = before.iter().any(|(node, _)| *node == NodeId(1));
-            assert!(!leaves || !finding.writes.is_empty(), "its member goes elsewhere");
+            assert!(!leaves || !plan.writes.is_empty(), "its member goes elsewhere");
         }
     }
 
@@ -345,28 +345,25 @@ mod tests {
         let (first, newest) = (layout(1, &[1, 2, 3]), layout(2, &[4, 5]));
         let mut holders: BTreeSet<_> = [1, 2, 3].into();
         for dead in 1..=3 {
-            let presence = |node: NodeId| if node.0 <= dead { NodeState::Down } else { NodeState::Up };
-            let held = |node: NodeId, _: &ChunkHash| match presence(node) {
+            let state_of = |node: NodeId| if node.0 <= dead { NodeState::Down } else { NodeState::Up };
+            let held = |node: NodeId, _: &ChunkHash| match state_of(node) {
                 NodeState::Up if holders.contains(&node.0) => ReplicaState::Stored,
                 NodeState::Up => ReplicaState::Missing,
                 _ => ReplicaState::Unknown,
             };
             // it is being written, so it keeps its layout
-            let placing = GroupPlacement {
+            let placement = GroupPlacement {
                 group: &group,
                 placed_layout: &first,
                 target: &first,
                 fallback_layout: Some(&newest),
                 displaced: &[],
             };
-            let finding = placing.plan_repair(presence, held);
-            assert!(
-                finding.health != GroupHealth::Missing && !finding.waiting_for.is_empty(),
-                "{dead} dead: {finding:?}"
-            );
-            holders.extend(finding.writes.iter().map(|(node, _)| node.0));
+            let plan = placement.plan_repair(state_of, held);
+            assert!(plan.health != GroupHealth::Missing && !plan.waiting_for.is_empty(), "{dead} dead: {plan:?}");
+            holders.extend(plan.writes.iter().map(|(node, _)| node.0));
         }
-        let placing = GroupPlacement {
+        let placement = GroupPlacement {
             group: &group,
             placed_layout: &first,
             target: &first,
@@ -377,16 +374,16 @@ mod tests {
             if node == NodeId(5) { ReplicaState::Stored } else { ReplicaState::Missing }
         };
         assert_eq!(
-            placing.recoverability_from(&[4, 5].map(NodeId), held),
+            placement.recoverability_from(&[4, 5].map(NodeId), held),
             Recoverability::Yes,
             "a copy where nobody would look"
         );
-        assert_eq!(placing.recoverability_from(&[NodeId(4)], held), Recoverability::Lost);
+        assert_eq!(placement.recoverability_from(&[NodeId(4)], held), Recoverability::Lost);
         let busy = |node: NodeId, chunk: &ChunkHash| {
             if node == NodeId(5) { ReplicaState::Unknown } else { held(node, chunk) }
         };
         assert_eq!(
-            placing.recoverability_from(&[4, 5].map(NodeId), busy),
+            placement.recoverability_from(&[4, 5].map(NodeId), busy),
             Recoverability::Unknown,
             "one that does not say may have it"
         );
@@ -412,46 +409,46 @@ mod tests {
             let (since, target) = (layout(1, &[1, 2, 3, 4, 5]), layout(2, &[6, 1, 3, 4, 7]));
             let chunk = |member: usize| group.members[member % group.members.len()].hash;
             let has: BTreeSet<_> = held.iter().map(|(node, member)| (NodeId(*node), chunk(*member))).collect();
-            let displaced: Vec<_> = stands.into_iter().map(|(place, stand_in)| {
+            let displaced: Vec<_> = stands.into_iter().map(|(place, handoff)| {
                 let places: Vec<_> = group.replica_locations(&since).collect();
                 let (node, chunk) = places[place % places.len()];
-                MisplacedReplica { chunk: chunk.hash, location: node, handoff: Some(NodeId(8 + stand_in % 2)) }
+                MisplacedReplica { chunk: chunk.hash, location: node, handoff: Some(NodeId(8 + handoff % 2)) }
             }).collect();
-            let presence = |node: NodeId| if silent.contains(&node.0) { NodeState::Down } else { NodeState::Up };
+            let state_of = |node: NodeId| if silent.contains(&node.0) { NodeState::Down } else { NodeState::Up };
             let says = |node: NodeId, chunk: &ChunkHash| {
                 if has.contains(&(node, *chunk)) { ReplicaState::Stored } else { ReplicaState::Missing }
             };
             let newest = layout(3, &[8, 1, 6, 2, 5]);
-            let beside = has_beside.then_some(&newest);
-            let placing = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: beside, displaced: &displaced };
-            let finding = placing.plan_repair(presence, says);
+            let fallback = has_beside.then_some(&newest);
+            let placement = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, displaced: &displaced };
+            let plan = placement.plan_repair(state_of, says);
 
             let mut after = has.clone();
-            for (node, member) in &finding.writes {
-                prop_assert!(presence(*node).is_up() && !has.contains(&(*node, group.members[*member].hash)));
+            for (node, member) in &plan.writes {
+                prop_assert!(state_of(*node).is_up() && !has.contains(&(*node, group.members[*member].hash)));
                 after.insert((*node, group.members[*member].hash));
             }
-            let up = |node: NodeId| presence(node).is_up();
+            let up = |node: NodeId| state_of(node).is_up();
             for (node, chunk) in group.replica_locations(&target) {
-                prop_assert!(finding.waiting_for.contains(&node) != (up(node) && after.contains(&(node, chunk.hash))));
+                prop_assert!(plan.waiting_for.contains(&node) != (up(node) && after.contains(&(node, chunk.hash))));
             }
-            if let Some(beside) = beside.filter(|_| !finding.waiting_for.is_empty() && finding.health != GroupHealth::Healthy) {
+            if let Some(fallback) = fallback.filter(|_| !plan.waiting_for.is_empty() && plan.health != GroupHealth::Healthy) {
                 let all_there = |(node, chunk): (NodeId, &ChunkRef)| !up(node) || after.contains(&(node, chunk.hash));
-                prop_assert!(group.replica_locations(beside).all(all_there));
+                prop_assert!(group.replica_locations(fallback).all(all_there));
             }
-            let within: BTreeSet<_> = placing.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
+            let within: BTreeSet<_> = placement.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
             let distinct = if kind == 1 {
                 within.iter().map(|(_, chunk)| chunk).collect::<BTreeSet<_>>().len()
             } else {
                 within.len()
             };
-            prop_assert_eq!(finding.health == GroupHealth::Missing, distinct < group.data_count);
-            if finding.health == GroupHealth::Healthy {
+            prop_assert_eq!(plan.health == GroupHealth::Missing, distinct < group.data_count);
+            if plan.health == GroupHealth::Healthy {
                 prop_assert!(distinct >= group.width);
-            } else if finding.health == GroupHealth::Degraded {
-                prop_assert_eq!(finding.losses_tolerated, distinct - group.data_count);
+            } else if plan.health == GroupHealth::Degraded {
+                prop_assert_eq!(plan.losses_tolerated, distinct - group.data_count);
             }
-            for pair in placing.replicas_to_verify() {
+            for pair in placement.replicas_to_verify() {
                 prop_assert!(group.replica_locations(&target).any(|(node, chunk)| (node, chunk.hash) == pair));
             }
         }

@@ -149,8 +149,8 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
     /// Whether a failed repair should be retried before more moves. `looking` is how long a survey takes: moves get at
     /// least as much time.
     #[must_use]
-    pub fn is_repair_retry_due(&self, now: Duration, looking: Duration) -> bool {
+    pub fn is_repair_retry_due(&self, now: Duration, survey_time: Duration) -> bool {
         let waits = self.repair_waits_since.map(|since| now.saturating_sub(since));
-        waits.is_some_and(|waited| waited >= RETRY_AFTER_MIN.max(looking))
+        waits.is_some_and(|waited| waited >= RETRY_AFTER_MIN.max(survey_time))
     }
 }

@@ -148,9 +148,9 @@ mod tests {
     const YOUNG: ClusterTime = ClusterTime(POLICY.min_age_ms - 1);
 
     fn asset(scheme: Scheme, redundancy: Redundancy) -> AssetRecord {
-        let mut world = TestMeta::new();
-        let id = world.open(begin(1));
-        let asset = world.view().asset(id).expect("readable").expect("known");
+        let mut context = TestMeta::new();
+        let id = context.open(begin(1));
+        let asset = context.view().asset(id).expect("readable").expect("known");
         AssetRecord { scheme, redundancy, ..asset }
     }
 
@@ -161,7 +161,7 @@ mod tests {
     #[test]
     fn temperature_follows_age_and_views_with_hysteresis() {
         let (hot, cold) = (Scheme::REPLICATED, Scheme::ERASURE_CODED);
-        for (scheme, views, now, wanted) in [
+        for (scheme, views, now, desired) in [
             (hot, 0, YOUNG, hot),
             (cold, 0, YOUNG, hot),
             (hot, 0, OLD, cold),
@@ -172,7 +172,7 @@ mod tests {
             (Scheme::Replicate(5), 1_001, OLD, hot),
         ] {
             let found = auto(scheme, views, now);
-            assert_eq!((found.scheme, found.deferred), (wanted, None), "{scheme} {views} {now:?}");
+            assert_eq!((found.scheme, found.deferred), (desired, None), "{scheme} {views} {now:?}");
         }
         assert_eq!([auto(hot, 0, YOUNG).reason, auto(hot, 7, OLD).reason], [SchemeReason::New, SchemeReason::Views(7)]);
     }
@@ -189,22 +189,22 @@ mod tests {
 
     #[test]
     fn requested_redundancy_wins() {
-        let wanted =
+        let desired =
             |redundancy, views| desired_scheme(&asset(Scheme::REPLICATED, redundancy), views, YOUNG, &POLICY, 5);
-        let asked = |scheme| DesiredScheme { scheme, reason: SchemeReason::Requested, deferred: None };
-        assert_eq!(wanted(Redundancy::Erasure, u64::MAX), asked(Scheme::ERASURE_CODED));
-        assert_eq!(wanted(Redundancy::Replicate(2), 0), asked(Scheme::Replicate(2)));
+        let queries = |scheme| DesiredScheme { scheme, reason: SchemeReason::Requested, deferred: None };
+        assert_eq!(desired(Redundancy::Erasure, u64::MAX), queries(Scheme::ERASURE_CODED));
+        assert_eq!(desired(Redundancy::Replicate(2), 0), queries(Scheme::Replicate(2)));
     }
 
     #[test]
     fn erasure_coding_is_deferred_on_too_few_nodes() {
-        let wanted = |scheme| desired_scheme(&asset(scheme, Redundancy::Erasure), 0, OLD, &POLICY, 3);
-        let replicated = wanted(Scheme::Replicate(1));
+        let desired = |scheme| desired_scheme(&asset(scheme, Redundancy::Erasure), 0, OLD, &POLICY, 3);
+        let replicated = desired(Scheme::Replicate(1));
         assert_eq!(replicated.scheme, Scheme::REPLICATED);
-        let said = replicated.deferred.map(|deferred| deferred.to_string());
-        assert_eq!(said.as_deref(), Some("erasure deferred: 5 nodes needed, 3 up"));
+        let report = replicated.deferred.map(|deferred| deferred.to_string());
+        assert_eq!(report.as_deref(), Some("erasure deferred: 5 nodes needed, 3 up"));
         assert_eq!(
-            (wanted(Scheme::ERASURE_CODED).scheme, wanted(Scheme::ERASURE_CODED).deferred),
+            (desired(Scheme::ERASURE_CODED).scheme, desired(Scheme::ERASURE_CODED).deferred),
             (Scheme::ERASURE_CODED, None),
             "it stays"
         );
@@ -218,15 +218,15 @@ mod tests {
             command::{Command, UploadBegin},
             table::uploads::OnDuplicate,
         };
-        let mut world = TestMeta::new();
-        let (first, other) = (world.upload(1, 1), world.upload(2, 2));
-        let second = world.open(UploadBegin { on_duplicate: OnDuplicate::New, ..begin(3) });
-        world.store_original(3, second, vs_core::id::Ballot(1), 1);
+        let mut context = TestMeta::new();
+        let (first, other) = (context.upload(1, 1), context.upload(2, 2));
+        let second = context.open(UploadBegin { on_duplicate: OnDuplicate::New, ..begin(3) });
+        context.store_original(3, second, vs_core::id::Ballot(1), 1);
         let counts = |n: u64| [(video_id(1), n), (video_id(3), 2), (video_id(9), 5)].into();
-        world.run(Command::ViewsAdd { counts: counts(4) });
-        assert_eq!([first, other].map(|asset| total_views(world.view(), asset)), [Ok(6), Ok(0)]);
-        world.run(Command::ViewsAdd { counts: counts(u64::MAX) });
-        assert_eq!(total_views(world.view(), first), Ok(u64::MAX));
-        assert_eq!(RedundancyPolicy::from_settings(world.view()), Ok(POLICY));
+        context.run(Command::ViewsAdd { counts: counts(4) });
+        assert_eq!([first, other].map(|asset| total_views(context.view(), asset)), [Ok(6), Ok(0)]);
+        context.run(Command::ViewsAdd { counts: counts(u64::MAX) });
+        assert_eq!(total_views(context.view(), first), Ok(u64::MAX));
+        assert_eq!(RedundancyPolicy::from_settings(context.view()), Ok(POLICY));
     }
 }

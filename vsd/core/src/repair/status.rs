@@ -28,12 +28,12 @@ impl Default for WriteThrottle {
 }
 
 impl WriteThrottle {
-    pub(crate) async fn acquire(&self, shell: &impl NodeHost, bytes: u64, bytes_per_s: impl Fn() -> u64 + Send + Sync) {
+    pub(crate) async fn acquire(&self, host: &impl NodeHost, bytes: u64, bytes_per_s: impl Fn() -> u64 + Send + Sync) {
         loop {
             let bytes_per_s = bytes_per_s();
             let wait = {
                 let mut pace = self.pace.lock().unwrap_or_else(PoisonError::into_inner);
-                let now = shell.now();
+                let now = host.now();
                 pace.set_rate(now, bytes_per_s);
                 let wait = pace.time_to_ready(now);
                 if wait.is_zero() {
@@ -41,7 +41,7 @@ impl WriteThrottle {
                 }
                 wait
             };
-            shell.sleep(wait.min(RATE_POLL_INTERVAL)).await;
+            host.sleep(wait.min(RATE_POLL_INTERVAL)).await;
         }
     }
 }

@@ -106,14 +106,14 @@ pub(crate) struct AssetPlacement<'a> {
 impl<'a> AssetPlacement<'a> {
     /// None when the asset is not live, or its layout is not kept.
     pub(crate) fn new(
-        world: &PassContext,
+        context: &PassContext,
         view: &View<'_>,
         asset: &'a AssetRecord,
     ) -> Result<Option<Self>, TableError> {
         if asset.state != AssetState::Live {
             return Ok(None);
         }
-        let Some(epochs) = world.layouts_since(asset.placement_epoch) else { return Ok(None) };
+        let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
         let astray = MisplacedReplicas::load(view, asset.id)?;
         Ok(Some(Self { asset, epochs, misplaced: astray }))
     }
@@ -125,9 +125,9 @@ impl<'a> AssetPlacement<'a> {
     }
 
     /// The index of the [target layout](plan::target_layout) among its layouts.
-    pub(crate) fn target_index(&self, world: &PassContext) -> usize {
+    pub(crate) fn target_index(&self, context: &PassContext) -> usize {
         let layouts = self.epochs.layouts();
-        let target = plan::target_layout(self.asset.scheme, layouts, |node| world.node_state(node));
+        let target = plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
         let at = target.and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
         at.filter(|_| self.is_placeable()).unwrap_or(0)
     }
@@ -153,30 +153,30 @@ pub(crate) fn load_part(
 /// Asks all nodes for groups that cannot be read from their locations, unless a silent node may still return with them.
 /// A group that is found counts as degraded. Returns whether any is lost.
 async fn search_all_nodes(
-    shell: &impl NodeHost,
-    world: &PassContext,
+    host: &impl NodeHost,
+    context: &PassContext,
     asset: AssetId,
-    placings: &[GroupPlacement<'_>],
-    findings: &mut [RepairPlan],
+    placements: &[GroupPlacement<'_>],
+    plans: &mut [RepairPlan],
 ) -> bool {
-    let missing = placings.iter().zip(findings).filter(|(_, finding)| finding.health == GroupHealth::Missing);
+    let missing = placements.iter().zip(plans).filter(|(_, plan)| plan.health == GroupHealth::Missing);
     let missing: Vec<_> = missing.collect();
-    if missing.is_empty() || world.awaits_node() {
+    if missing.is_empty() || context.awaits_node() {
         return false;
     }
-    let up = world.nodes_up();
-    let mut wanted = Vec::new();
-    for (placing, _) in &missing {
-        for member in &placing.group.members {
-            wanted.extend(up.iter().map(|node| (*node, member.hash)));
+    let up = context.nodes_up();
+    let mut desired = Vec::new();
+    for (placement, _) in &missing {
+        for member in &placement.group.members {
+            desired.extend(up.iter().map(|node| (*node, member.hash)));
         }
     }
-    let said = world.query_chunks(shell, asset, wanted, false).await;
+    let report = context.query_chunks(host, asset, desired, false).await;
     let mut is_lost = false;
-    for (placing, finding) in missing {
-        let held = |node, chunk: &ChunkHash| said.status(node, chunk);
-        match placing.recoverability_from(&up, held) {
-            Recoverability::Yes => finding.health = GroupHealth::Degraded,
+    for (placement, plan) in missing {
+        let held = |node, chunk: &ChunkHash| report.status(node, chunk);
+        match placement.recoverability_from(&up, held) {
+            Recoverability::Yes => plan.health = GroupHealth::Degraded,
             Recoverability::Unknown => {}
             Recoverability::Lost => is_lost = true,
         }
@@ -187,16 +187,16 @@ async fn search_all_nodes(
 impl Survey {
     /// Which of these assets still have lost chunks.
     pub(crate) async fn recheck_losses<S: NodeHost>(
-        shell: &S,
-        world: &PassContext,
+        host: &S,
+        context: &PassContext,
         state: &S::State,
         assets: &[AssetId],
     ) -> Result<Vec<AssetId>, TableError> {
         let mut survey = Self::default();
         for asset in assets {
             let Some(asset) = state.view().asset(*asset)? else { continue };
-            if let Some(subject) = AssetPlacement::new(world, &state.view(), &asset)? {
-                survey.inspect_asset(shell, world, state, &subject).await?;
+            if let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? {
+                survey.inspect_asset(host, context, state, &subject).await?;
             }
         }
         Ok(survey.lost)
@@ -204,8 +204,8 @@ impl Survey {
 
     /// Surveys all assets. Tasks that failed recently give way to others.
     pub(crate) async fn run<S: NodeHost>(
-        shell: &S,
-        world: &PassContext,
+        host: &S,
+        context: &PassContext,
         state: &S::State,
         failed: HashSet<(AssetId, Hash)>,
     ) -> Result<Self, TableError> {
@@ -216,57 +216,57 @@ impl Survey {
             let Some(last) = page.last() else { break };
             after = Some(last.id);
             for asset in &page {
-                if let Some(subject) = AssetPlacement::new(world, &state.view(), asset)? {
-                    survey.inspect_asset(shell, world, state, &subject).await?;
+                if let Some(subject) = AssetPlacement::new(context, &state.view(), asset)? {
+                    survey.inspect_asset(host, context, state, &subject).await?;
                 }
             }
         }
         survey.keep_most_urgent();
-        survey.made_at_ms = shell.wall_ms();
+        survey.made_at_ms = host.wall_ms();
         Ok(survey)
     }
 
     async fn inspect_asset<S: NodeHost>(
         &mut self,
-        shell: &S,
-        world: &PassContext,
+        host: &S,
+        context: &PassContext,
         state: &S::State,
         subject: &AssetPlacement<'_>,
     ) -> Result<(), TableError> {
         let asset = subject.asset;
         let layouts = subject.epochs.layouts();
-        let to = subject.target_index(world);
+        let to = subject.target_index(context);
         let mut seen =
             AssetFindings { settled: true, readable: true, is_lost: false, can_finish: true, tasks: Vec::new() };
         // a newer layout that is no target yet still has better locations than a node that is gone
-        let beside = layouts.last().filter(|_| to + 1 < layouts.len());
+        let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
         for name in part_ids(asset) {
             let Some(part) = load_part(state, asset, name)? else { return Ok(()) };
             let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
             let displaced: Vec<_> = groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
-            let placings = groups.iter().zip(&displaced).map(|(group, displaced)| GroupPlacement {
+            let placements = groups.iter().zip(&displaced).map(|(group, displaced)| GroupPlacement {
                 group,
                 placed_layout: &layouts[0],
                 target: &layouts[to],
-                fallback_layout: beside,
+                fallback_layout: fallback,
                 displaced,
             });
-            let placings: Vec<_> = placings.collect();
-            let asked = placings.iter().flat_map(GroupPlacement::replicas_to_query);
-            let said = world.query_chunks(shell, asset.id, asked, false).await;
-            let look = |placing: &GroupPlacement<'_>| {
-                placing.plan_repair(|node| world.node_state(node), |node, chunk| said.status(node, chunk))
+            let placements: Vec<_> = placements.collect();
+            let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
+            let report = context.query_chunks(host, asset.id, queries, false).await;
+            let look = |placement: &GroupPlacement<'_>| {
+                placement.plan_repair(|node| context.node_state(node), |node, chunk| report.status(node, chunk))
             };
-            let mut findings: Vec<_> = placings.iter().map(look).collect();
-            seen.is_lost |= search_all_nodes(shell, world, asset.id, &placings, &mut findings).await;
+            let mut plans: Vec<_> = placements.iter().map(look).collect();
+            seen.is_lost |= search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
             let newest = layouts.last().into_iter();
             for (node, chunk) in
                 newest.flat_map(|newest| groups.iter().flat_map(|group| group.replica_locations(newest)))
             {
                 *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
             }
-            for (placing, finding) in placings.into_iter().zip(findings) {
-                self.add_finding(world, subject, placing, finding, &mut seen);
+            for (placement, plan) in placements.into_iter().zip(plans) {
+                self.add_finding(context, subject, placement, plan, &mut seen);
             }
         }
         let AssetFindings { settled, readable, is_lost, can_finish, tasks } = seen;
@@ -288,7 +288,7 @@ impl Survey {
             self.lost.push(asset.id);
         }
         let targets = tasks.iter().flat_map(|task| &task.writes);
-        let fullness = targets.map(|(node, _)| world.used_percent(*node)).max().unwrap_or(0);
+        let fullness = targets.map(|(node, _)| context.used_percent(*node)).max().unwrap_or(0);
         tasks.into_iter().for_each(|task| self.push_task(CopyTask { fullness, ..task }));
         Ok(())
     }
@@ -296,40 +296,42 @@ impl Survey {
     /// Counts a group, and adds a task for what can be written now.
     fn add_finding(
         &mut self,
-        world: &PassContext,
+        context: &PassContext,
         subject: &AssetPlacement<'_>,
-        placing: GroupPlacement<'_>,
-        mut finding: RepairPlan,
+        placement: GroupPlacement<'_>,
+        mut plan: RepairPlan,
         seen: &mut AssetFindings,
     ) {
-        let group = placing.group;
-        let counted = match finding.health {
+        let group = placement.group;
+        let counted = match plan.health {
             GroupHealth::Healthy => &mut self.healthy,
             GroupHealth::Degraded => &mut self.degraded,
             GroupHealth::Missing => &mut self.missing,
         };
         *counted += u64::try_from(group.data_count).unwrap_or(0);
-        seen.settled &= finding.is_complete();
-        seen.readable &= finding.health != GroupHealth::Missing;
-        seen.can_finish &= finding.waiting_for.is_empty();
-        finding.waiting_for.iter().for_each(|node| *self.waiting_for_node.entry(*node).or_default() += 1);
-        if finding.writes.is_empty() {
+        seen.settled &= plan.is_complete();
+        seen.readable &= plan.health != GroupHealth::Missing;
+        seen.can_finish &= plan.waiting_for.is_empty();
+        plan.waiting_for.iter().for_each(|node| *self.waiting_for_node.entry(*node).or_default() += 1);
+        if plan.writes.is_empty() {
             return;
         }
-        let leaving =
-            group.replica_locations(placing.placed_layout).map(|(node, _)| node).find(|node| world.is_draining(*node));
-        let work = match finding.health {
+        let leaving = group
+            .replica_locations(placement.placed_layout)
+            .map(|(node, _)| node)
+            .find(|node| context.is_draining(*node));
+        let work = match plan.health {
             GroupHealth::Healthy => leaving.map_or(TaskKind::Move, TaskKind::Drain),
             GroupHealth::Degraded | GroupHealth::Missing => TaskKind::Repair,
         };
-        if work != TaskKind::Repair && !world.may_move_to(placing.target.epoch) {
-            self.stopped_moves += u64::try_from(finding.writes.len()).unwrap_or(0);
+        if work != TaskKind::Repair && !context.may_move_to(placement.target.epoch) {
+            self.stopped_moves += u64::try_from(plan.writes.len()).unwrap_or(0);
             seen.can_finish = false;
             return;
         }
         let left = self.remaining.entry(work).or_default();
-        finding.writes.iter().for_each(|(_, member)| left.add(group.members[*member].bytes.into()));
-        let (full, writes): (Vec<_>, Vec<_>) = finding.writes.drain(..).partition(|(node, _)| world.is_full(*node));
+        plan.writes.iter().for_each(|(_, member)| left.add(group.members[*member].bytes.into()));
+        let (full, writes): (Vec<_>, Vec<_>) = plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
         for (node, member) in &full {
             self.waiting_for_space.entry(*node).or_default().add(group.members[*member].bytes.into());
         }
@@ -340,11 +342,11 @@ impl Survey {
             seen.tasks.push(CopyTask {
                 asset: subject.asset.id,
                 kind: work,
-                health: finding.health,
-                losses_tolerated: finding.losses_tolerated,
+                health: plan.health,
+                losses_tolerated: plan.losses_tolerated,
                 group: group.clone(),
                 epochs: subject.epochs.clone(),
-                displaced: placing.displaced.to_vec(),
+                displaced: placement.displaced.to_vec(),
                 writes,
                 fullness: 0,
             });

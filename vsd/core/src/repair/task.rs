@@ -99,8 +99,8 @@ impl CopyTask {
     }
 
     /// Reads what it needs, and writes the missing members.
-    pub(crate) async fn run(&self, shell: &impl NodeHost, world: &PassContext) -> TaskResult {
-        let (nodes, away) = world.readable_and_silent();
+    pub(crate) async fn run(&self, host: &impl NodeHost, context: &PassContext) -> TaskResult {
+        let (nodes, away) = context.readable_and_silent();
         let known = ReadContext {
             layouts: self.epochs.layouts(),
             nodes: &nodes,
@@ -110,7 +110,7 @@ impl CopyTask {
         let mut want: Vec<_> = self.writes.iter().map(|(_, member)| *member).collect();
         want.sort_unstable();
         want.dedup();
-        let gathered = read_group(shell, self.asset, &self.group, &want, &known).await;
+        let gathered = read_group(host, self.asset, &self.group, &want, &known).await;
         let reads_failed = (gathered.corrupt_copies.len() + gathered.unavailable.len()) as u64;
         let members = match gathered.members {
             Ok(members) => want.into_iter().zip(members).collect::<BTreeMap<_, _>>(),
@@ -119,7 +119,7 @@ impl CopyTask {
         let put = |(node, member): (NodeId, usize)| {
             let (bytes, chunk) = (members[&member].clone(), self.group.members[member]);
             async move {
-                let put = shell.put_chunk(node, self.asset, chunk.hash, bytes, world.log_index, PUT_TIMEOUT).await;
+                let put = host.put_chunk(node, self.asset, chunk.hash, bytes, context.log_index, PUT_TIMEOUT).await;
                 put.map(|()| (node, chunk.hash, chunk.bytes)).map_err(|error| (node, error))
             }
         };

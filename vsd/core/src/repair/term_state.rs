@@ -68,9 +68,9 @@ pub(crate) fn new_job(kind: JobKind) -> JobRecord {
 }
 
 impl TermState {
-    pub(crate) fn new(world: &PassContext) -> Self {
+    pub(crate) fn new(context: &PassContext) -> Self {
         Self {
-            number: world.term,
+            number: context.term,
             verified: VerificationCache::default(),
             repair_rate: ThroughputWindow::default(),
             move_rate: ThroughputWindow::default(),
@@ -86,7 +86,7 @@ impl TermState {
     }
 
     /// A pass starts, with the jobs in the log and the work that the survey found.
-    pub(crate) fn begin_pass(&mut self, known: Vec<JobRecord>, world: &PassContext, survey: &Survey) {
+    pub(crate) fn begin_pass(&mut self, known: Vec<JobRecord>, context: &PassContext, survey: &Survey) {
         self.jobs = known.into_iter().filter(|job| !job.state.is_over() && TaskKind::of_job(job).is_some()).collect();
         self.jobs_reported = self.jobs.clone();
         let mut left: BTreeMap<TaskKind, Amount> = BTreeMap::new();
@@ -98,7 +98,7 @@ impl TermState {
                 self.jobs.push(new_job(kind));
             }
         }
-        let held_up = wait_reasons(world, survey).into_iter().next();
+        let held_up = wait_reasons(context, survey).into_iter().next();
         for job in &mut self.jobs {
             let left = TaskKind::of_job(job).and_then(|work| left.get(&work)).copied().unwrap_or_default();
             job.chunks_total = job.chunks_done + left.chunks;
@@ -171,8 +171,8 @@ impl TermState {
     }
 
     /// Whether a failed repair should be retried before this task. `looking` is how long a survey takes.
-    pub(crate) fn yields_to_repair(&self, task: &CopyTask, looking: Duration, now: Duration) -> bool {
-        task.class() == TaskClass::Move && self.recent_failures.is_repair_retry_due(now, looking)
+    pub(crate) fn yields_to_repair(&self, task: &CopyTask, survey_time: Duration, now: Duration) -> bool {
+        task.class() == TaskClass::Move && self.recent_failures.is_repair_retry_due(now, survey_time)
     }
 
     pub(crate) fn recently_full(&mut self, now: Duration) -> Vec<NodeId> {
@@ -237,9 +237,9 @@ impl TermState {
     }
 
     /// Nodes without space for tasks that could run otherwise.
-    fn full_nodes(&self, world: &PassContext, survey: &Survey) -> FullNodeReport {
+    fn full_nodes(&self, context: &PassContext, survey: &Survey) -> FullNodeReport {
         let is_held_up = self.jobs.iter().any(|job| job.state == JobState::Paused) || survey.stopped_moves > 0;
-        if is_held_up || world.current_layout().is_none_or(|layout| !world.may_move_to(layout.epoch)) {
+        if is_held_up || context.current_layout().is_none_or(|layout| !context.may_move_to(layout.epoch)) {
             return FullNodeReport::default();
         }
         let lacking = survey.waiting_for_space.keys().chain(&self.refused_for_space);
@@ -247,9 +247,9 @@ impl TermState {
         FullNodeReport { nodes: lacking.map(|node| (*node, placed(node))).collect(), written_bytes: self.written_bytes }
     }
 
-    pub(crate) fn status(&mut self, world: &PassContext, survey: &Survey, now: Duration) -> RepairStatus {
+    pub(crate) fn status(&mut self, context: &PassContext, survey: &Survey, now: Duration) -> RepairStatus {
         let lines: Vec<_> =
-            wait_reasons(world, survey).into_iter().chain(self.failure_reasons.iter().cloned()).collect();
+            wait_reasons(context, survey).into_iter().chain(self.failure_reasons.iter().cloned()).collect();
         let rates = (self.repair_rate.bytes_per_s(now), self.move_rate.bytes_per_s(now));
         let mut moving: Vec<_> = self.jobs.iter().filter(|job| job.kind != JobKind::Repair).collect();
         moving.sort_by_key(|job| (job.state != JobState::Running, job.id));
@@ -290,19 +290,19 @@ impl TermState {
             chunks_healthy: survey.healthy,
             chunks_degraded: survey.degraded,
             chunks_missing: survey.missing,
-            full_nodes: self.full_nodes(world, survey),
+            full_nodes: self.full_nodes(context, survey),
             last_pass_at_ms: Some(survey.made_at_ms),
         }
     }
 }
 
 /// Why work waits, one line for each reason.
-fn wait_reasons(world: &PassContext, survey: &Survey) -> Vec<String> {
+fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     let line = |(node, chunks): (&NodeId, &u64)| {
-        let silent_ms = world.nodes.get(node).map_or(0, |node| node.silent_ms);
+        let silent_ms = context.nodes.get(node).map_or(0, |node| node.silent_ms);
         let chunks = format!("{chunks} chunks waiting");
-        let left = Duration::from_millis(world.grace_ms.saturating_sub(silent_ms));
-        match world.node_state(*node) {
+        let left = Duration::from_millis(context.grace_ms.saturating_sub(silent_ms));
+        match context.node_state(*node) {
             state if state.is_up() => format!("{node} did not report its chunks: {chunks}"),
             NodeState::Out => format!("{node} was removed: {chunks}"),
             _ if left.is_zero() => {
@@ -318,14 +318,14 @@ fn wait_reasons(world: &PassContext, survey: &Survey) -> Vec<String> {
     };
     let mut lines: Vec<_> = survey.waiting_for_node.iter().take(LINES_MAX).map(line).collect();
     let full = |(node, waits): (&NodeId, &Amount)| {
-        format!("{node} is {} % full: {} chunks waiting for disk space", world.used_percent(*node), waits.chunks)
+        format!("{node} is {} % full: {} chunks waiting for disk space", context.used_percent(*node), waits.chunks)
     };
     lines.extend(survey.waiting_for_space.iter().take(LINES_MAX).map(full));
     if survey.stopped_moves > 0 {
         lines.push(format!("rebalancing is stopped: {} chunks not moved", survey.stopped_moves));
     }
     if survey.short_of_nodes > 0 {
-        let nodes = world.current_layout().map_or(0, Layout::width);
+        let nodes = context.current_layout().map_or(0, Layout::width);
         lines.push(format!("{} assets need more nodes than the {nodes} in the layout", survey.short_of_nodes));
     }
     lines
@@ -341,8 +341,8 @@ mod tests {
     /// A node whose drain job has ended.
     const DRAINED: TaskKind = TaskKind::Drain(NodeId(7));
 
-    fn began(jobs: &[(JobKind, JobState)], left: &[(TaskKind, u64)]) -> TermState {
-        let world = PassContext::empty();
+    fn started_at(jobs: &[(JobKind, JobState)], left: &[(TaskKind, u64)]) -> TermState {
+        let context = PassContext::empty();
         let node = |kind| (kind == JobKind::Drain).then_some(NodeId(5));
         let jobs = (1..).zip(jobs).map(|(id, (kind, state))| JobRecord {
             id: JobId(id),
@@ -352,16 +352,16 @@ mod tests {
             ..JobRecord::new(*kind, *state, "")
         });
         let left = left.iter().map(|(work, chunks)| (*work, Amount { chunks: *chunks, bytes: *chunks })).collect();
-        let (mut term, mut survey) = (TermState::new(&world), Survey::default());
+        let (mut term, mut survey) = (TermState::new(&context), Survey::default());
         survey.remaining = left;
-        term.begin_pass(jobs.collect(), &world, &survey);
+        term.begin_pass(jobs.collect(), &context, &survey);
         term
     }
 
     #[test]
     fn pausing_moves_pauses_drains_but_not_repairs() {
         let may = |jobs: &[(JobKind, JobState)]| {
-            let term = began(jobs, &[(TaskKind::Repair, 1), (DRAIN, 1), (DRAINED, 1), (TaskKind::Move, 1)]);
+            let term = started_at(jobs, &[(TaskKind::Repair, 1), (DRAIN, 1), (DRAINED, 1), (TaskKind::Move, 1)]);
             [TaskKind::Repair, DRAIN, DRAINED, TaskKind::Move].map(|work| term.is_allowed(work))
         };
         let (runs, paused) = (JobState::Running, JobState::Paused);
@@ -374,7 +374,7 @@ mod tests {
     #[test]
     fn work_without_a_job_counts_as_a_move() {
         let jobs = [(JobKind::Drain, JobState::Running), (JobKind::Move, JobState::Running)];
-        let mut term = began(&jobs, &[(DRAIN, 3), (DRAINED, 2), (TaskKind::Move, 4)]);
+        let mut term = started_at(&jobs, &[(DRAIN, 3), (DRAINED, 2), (TaskKind::Move, 4)]);
         let counted = |term: &mut TermState, work| {
             let job = term.job(work).expect("it is open");
             (job.chunks_done, job.chunks_total, job.state)
@@ -387,7 +387,7 @@ mod tests {
         assert_eq!((counted(&mut term, DRAIN).0, counted(&mut term, TaskKind::Move).0), (11, 11));
         assert!(term.verified.lock().contains(AssetId(1), &(NodeId(2), Hash::of(b"a"))));
 
-        let mut term = began(&jobs, &[]);
+        let mut term = started_at(&jobs, &[]);
         assert_eq!(counted(&mut term, TaskKind::Move).2, JobState::Done);
         assert_eq!(counted(&mut term, DRAIN).2, JobState::Running, "only the log knows that a node is empty");
     }

@@ -60,16 +60,16 @@ impl<D: Disk> Compaction<D> {
         let is_garbage = |garbage: u64, of: u64| garbage * 100 >= of * u64::from(garbage_percent_min) && garbage > 0;
         let state = reader.0.state();
         let was_needed = |held: &SuperblockEntry<D::File>| {
-            let now = (state.files.changes, held.tally.live_bytes);
+            let now = (state.files.changes, held.stats.live_bytes);
             held.not_worth_compacting_at.is_some_and(|(at, percent)| at == now && percent <= garbage_percent_min)
         };
-        let is_open = |held: &&SuperblockEntry<D::File>| held.tally.sealed && !was_needed(held);
+        let is_open = |held: &&SuperblockEntry<D::File>| held.stats.sealed && !was_needed(held);
         let sealed: Vec<SuperblockEntry<D::File>> = state.files.iter().filter(is_open).cloned().collect();
         drop(state);
         let mut candidates = Vec::new();
         for held in sealed.into_iter().filter(|held| !skip.contains(&held.superblock.number)) {
             let allocated = reader.0.disk.allocated_bytes(&held.superblock.file)?;
-            let garbage = allocated.saturating_sub(held.tally.live_bytes);
+            let garbage = allocated.saturating_sub(held.stats.live_bytes);
             if is_garbage(garbage, allocated) {
                 candidates.push((garbage * 1000 / allocated.max(1), allocated, held));
             }
@@ -169,7 +169,7 @@ impl<D: Disk> Compaction<D> {
 
 fn footer_of<D: Disk>(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>) -> Option<Vec<FooterEntry>> {
     let Superblock { file, salt, .. } = &*held.superblock;
-    match footer(&reader.0.disk, file, *salt, held.tally.file_bytes) {
+    match footer(&reader.0.disk, file, *salt, held.stats.file_bytes) {
         Footer::Sound { entries, .. } => Some(entries),
         _ => None,
     }
@@ -197,8 +197,8 @@ fn needed_tombstones<D: Disk>(reader: &EngineReader<D>, number: u32, tombstones:
     let state = reader.0.state();
     let unlisted = state.files.has_unlisted_records();
     let quarantined = state.files.lowest_quarantined(number);
-    let others = state.files.iter().filter(|held| held.superblock.number != number && held.tally.sealed);
-    let others: Vec<_> = others.filter(|held| held.tally.sequence_min < sequence_max).cloned().collect();
+    let others = state.files.iter().filter(|held| held.superblock.number != number && held.stats.sealed);
+    let others: Vec<_> = others.filter(|held| held.stats.sequence_min < sequence_max).cloned().collect();
     drop(state);
     if unlisted {
         return open;

@@ -120,8 +120,8 @@ mod pick_tests {
 
     use super::*;
 
-    fn candidate(dir: u64, standing: WritePreference, capacity_bytes: u64) -> DirCandidate {
-        DirCandidate { dir: DirId(dir), preference: standing, capacity_bytes }
+    fn candidate(dir: u64, preference: WritePreference, capacity_bytes: u64) -> DirCandidate {
+        DirCandidate { dir: DirId(dir), preference, capacity_bytes }
     }
 
     fn key(nth: u64) -> ChunkKey {
@@ -149,7 +149,7 @@ mod pick_tests {
     fn unusable_directories_rank_last_and_slow_ones_after_all() {
         use super::WritePreference::{Full, HasChunk, Healthy, ReadOnly, Slow};
         let all: Vec<_> = [Slow, ReadOnly, Full, Healthy, HasChunk].into_iter().zip(1..).collect();
-        let all: Vec<_> = all.into_iter().map(|(standing, dir)| candidate(dir, standing, 1 << dir)).collect();
+        let all: Vec<_> = all.into_iter().map(|(preference, dir)| candidate(dir, preference, 1 << dir)).collect();
         for nth in 0..50 {
             assert_eq!(rank_dirs(&key(nth), &all), [4, 3, 2, 1, 0]);
         }
@@ -178,16 +178,17 @@ mod verified_tests {
     fn one_good_copy_is_enough_whatever_other_disks_report() {
         let io = |errno| Err(ChunkReadError::Io(io::Error::from_raw_os_error(errno)));
         let corrupt = || Err(ChunkReadError::Corrupt { superblock: 1, offset: 0 });
-        let told = |copies: Vec<(Result<u32, ChunkReadError>, bool)>| {
-            let told =
-                |told: ReplicaState, (checked, is_doubted): (_, bool)| told.merge(replica_state(&checked, is_doubted));
-            copies.into_iter().fold(ReplicaState::default(), told)
+        let merged = |copies: Vec<(Result<u32, ChunkReadError>, bool)>| {
+            let merged = |merged: ReplicaState, (checked, is_doubted): (_, bool)| {
+                merged.merge(replica_state(&checked, is_doubted))
+            };
+            copies.into_iter().fold(ReplicaState::default(), merged)
         };
         let (busy, broken) = (24, 5);
-        assert_eq!(told(vec![]), ReplicaState::Missing);
-        assert_eq!(told(vec![(corrupt(), false), (io(busy), false), (Ok(7), false)]), ReplicaState::Stored);
-        assert_eq!(told(vec![(Ok(7), true)]), ReplicaState::Damaged, "it may be gone");
-        assert_eq!(told(vec![(io(broken), false), (Err(ChunkReadError::NotFound), false)]), ReplicaState::Damaged);
-        assert_eq!(told(vec![(io(busy), false), (corrupt(), false)]), ReplicaState::Unknown);
+        assert_eq!(merged(vec![]), ReplicaState::Missing);
+        assert_eq!(merged(vec![(corrupt(), false), (io(busy), false), (Ok(7), false)]), ReplicaState::Stored);
+        assert_eq!(merged(vec![(Ok(7), true)]), ReplicaState::Damaged, "it may be gone");
+        assert_eq!(merged(vec![(io(broken), false), (Err(ChunkReadError::NotFound), false)]), ReplicaState::Damaged);
+        assert_eq!(merged(vec![(io(busy), false), (corrupt(), false)]), ReplicaState::Unknown);
     }
 }

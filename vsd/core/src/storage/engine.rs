@@ -101,14 +101,14 @@ impl<D: Disk> Engine<D> {
     ///
     /// Equal changes are written once. Different changes of a chunk are written in order.
     pub fn write_group(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
-        let mut answers = Vec::with_capacity(ops.len());
+        let mut results = Vec::with_capacity(ops.len());
         let mut rest = ops;
         while !rest.is_empty() {
             let (some, others) = rest.split_at(independent_prefix(rest));
-            answers.extend(self.write_independent(some));
+            results.extend(self.write_independent(some));
             rest = others;
         }
-        answers
+        results
     }
 
     /// Why the directory is read-only, if it is.
@@ -134,9 +134,9 @@ impl<D: Disk> Engine<D> {
         let Some(held) = self.shared.state().files.entry(number).cloned() else { return Ok(0) };
         let carried = |(key, sequence): &(ChunkKey, u64)| self.moved_tombstones.contains(&(number, *key, *sequence));
         let left = compaction.tombstones().filter(|tombstone| !carried(tombstone)).count();
-        let in_use = held.tally.live_chunks > 0 && !injected!(LiveNotCounted);
-        if in_use || left > 0 || !held.tally.sealed {
-            return Err(RetireError::InUse { live_chunks: held.tally.live_chunks, tombstones: left });
+        let in_use = held.stats.live_chunks > 0 && !injected!(LiveNotCounted);
+        if in_use || left > 0 || !held.stats.sealed {
+            return Err(RetireError::InUse { live_chunks: held.stats.live_chunks, tombstones: left });
         }
         let freed = held.info(&self.shared.disk).allocated_bytes;
         match self.shared.disk.remove(&file_name(number)) {
@@ -159,14 +159,14 @@ impl<D: Disk> Engine<D> {
     /// Writes changes of different chunks.
     fn write_independent(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
         let mut first: HashMap<OpIdentity, usize> = HashMap::new();
-        let mut answers: Vec<Option<Result<WriteOutcome, WriteError>>> = Vec::new();
+        let mut results: Vec<Option<Result<WriteOutcome, WriteError>>> = Vec::new();
         let mut position = Vec::with_capacity(ops.len());
         let (mut deletes, mut chunks) = (Vec::new(), Vec::new());
         for op in ops {
             position.push(*first.entry(op_identity(op)).or_insert_with(|| {
-                let at = answers.len();
+                let at = results.len();
                 let resolved = self.outcome_without_write(op);
-                answers.push(resolved.map(Ok));
+                results.push(resolved.map(Ok));
                 match op {
                     _ if resolved.is_some() => {}
                     WriteOp::Delete(_) => deletes.push((at, op)),
@@ -185,17 +185,17 @@ impl<D: Disk> Engine<D> {
             if let (Some(_), WriteOp::Delete(key)) = (failure, op) {
                 self.shared.suspect_chunks().insert(*key);
             }
-            answers[*at] = Some(failure.map_or_else(|| Ok(success_outcome(op)), |error| Err(error.clone())));
+            results[*at] = Some(failure.map_or_else(|| Ok(success_outcome(op)), |error| Err(error.clone())));
         }
         for (at, error) in refused {
-            answers[at] = Some(Err(error));
+            results[at] = Some(Err(error));
         }
         let answer = |(nth, at): (usize, &usize)| {
             let is_repeated_put = || position[..nth].contains(at) && matches!(ops[nth], WriteOp::Put(_));
             if injected!(DuplicateBeforeSync) && is_repeated_put() {
                 return Ok(WriteOutcome::AlreadyDurable);
             }
-            answers[*at].clone().expect("resolved, refused or appended")
+            results[*at].clone().expect("resolved, refused or appended")
         };
         position.iter().enumerate().map(answer).collect()
     }
@@ -310,12 +310,12 @@ impl<D: Disk> Engine<D> {
             self.active = None;
             return Err(self.read_only_error());
         }
-        let worthless = early.unwrap_or_else(|| self.publish(&records[..batch.len()], &batch));
+        let obsolete = early.unwrap_or_else(|| self.publish(&records[..batch.len()], &batch));
         let written = batch.len();
         let tail = self.active.as_mut().expect("synced just now");
         tail.add(batch);
         self.update_reserve_stats();
-        self.punch(worthless);
+        self.punch(obsolete);
         Ok(written)
     }
 
@@ -352,7 +352,7 @@ impl<D: Disk> Engine<D> {
     /// Publishes durable records to readers. Returns the locations of the records that they replace.
     fn publish(&mut self, records: &[PendingRecord<'_>], batch: &[FooterEntry]) -> Vec<PackedLocation> {
         let number = self.active.as_ref().expect("written to just now").superblock.number;
-        let mut worthless = Vec::new();
+        let mut obsolete = Vec::new();
         let mut state = self.shared.state_mut();
         let counters = &self.shared.counters;
         for (record, placed) in records.iter().zip(batch) {
@@ -363,7 +363,7 @@ impl<D: Disk> Engine<D> {
                     state.publish(entry);
                 }
                 WriteOp::Delete(_) => {
-                    worthless.extend(state.publish(entry).map(|old| old.location));
+                    obsolete.extend(state.publish(entry).map(|old| old.location));
                     counters.deletes.fetch_add(1, Relaxed);
                 }
                 WriteOp::Move(Move { entry: old, .. }) => {
@@ -372,23 +372,23 @@ impl<D: Disk> Engine<D> {
                         state.files.stats_of(number).add(&entry);
                         self.moved_tombstones.insert((old.location.number(), old.key, old.sequence));
                     } else {
-                        worthless.extend(state.publish(entry).map(|old| old.location));
+                        obsolete.extend(state.publish(entry).map(|old| old.location));
                     }
                 }
             }
         }
         drop(state);
-        let (mut damaged, mut doubted) = (self.shared.damaged(), self.shared.suspect_chunks());
+        let (mut damaged, mut in_doubt) = (self.shared.damaged(), self.shared.suspect_chunks());
         for record in records.iter().filter(|record| !matches!(record.op, WriteOp::Move(_))) {
             damaged.remove(&record.op.key());
-            doubted.remove(&record.op.key());
+            in_doubt.remove(&record.op.key());
         }
-        worthless
+        obsolete
     }
 
     /// Frees the blocks of records, except those with their headers.
-    fn punch(&self, worthless: Vec<PackedLocation>) {
-        for place in worthless {
+    fn punch(&self, obsolete: Vec<PackedLocation>) {
+        for place in obsolete {
             let bytes = record_bytes(place.payload_bytes()) - BLOCK_BYTES;
             let Some(superblock) = self.shared.state().files.get(place.number()).cloned() else { continue };
             // if that fails, compaction frees them later
@@ -399,7 +399,9 @@ impl<D: Disk> Engine<D> {
     }
 
     fn check_writable(&self) -> Result<(), WriteError> {
-        self.shared.read_only_reason().map_or(Ok(()), |refusal| Err(WriteError::ReadOnly(refusal.clone())))
+        self.shared
+            .read_only_reason()
+            .map_or(Ok(()), |read_only_reason| Err(WriteError::ReadOnly(read_only_reason.clone())))
     }
 
     fn read_only_error(&self) -> WriteError {
@@ -409,8 +411,8 @@ impl<D: Disk> Engine<D> {
     /// The error for the caller. If the file system is read-only, all writes end.
     fn failed(&self, error: io::Error) -> WriteError {
         let error = WriteError::from(error);
-        if let WriteError::ReadOnly(refusal) = &error {
-            self.shared.set_read_only(refusal.clone());
+        if let WriteError::ReadOnly(read_only_reason) = &error {
+            self.shared.set_read_only(read_only_reason.clone());
         }
         self.check_writable().err().unwrap_or(error)
     }
@@ -452,8 +454,8 @@ impl<D: Disk> Engine<D> {
         self.seal_tail();
         self.ensure_spare()?;
         let spare = self.spare.take().expect("made just now");
-        let tally = SuperblockStats { file_bytes: RECORDS_START, ..SuperblockStats::default() };
-        self.shared.state_mut().files.add(Arc::clone(&spare.superblock), tally);
+        let stats = SuperblockStats { file_bytes: RECORDS_START, ..SuperblockStats::default() };
+        self.shared.state_mut().files.add(Arc::clone(&spare.superblock), stats);
         self.active = Some(ActiveSuperblock::new(spare));
         // without a spare, only deletes are accepted
         let _ = self.ensure_spare();
@@ -498,8 +500,8 @@ impl<D: Disk> Engine<D> {
     fn write_footer_of(&self, tail: &mut ActiveSuperblock<D::File>) -> io::Result<()> {
         let bytes = tail.seal(&self.shared)?;
         let mut state = self.shared.state_mut();
-        let tally = state.files.stats_of(tail.superblock.number);
-        (tally.sealed, tally.file_bytes) = (true, tail.end + bytes);
+        let stats = state.files.stats_of(tail.superblock.number);
+        (stats.sealed, stats.file_bytes) = (true, tail.end + bytes);
         state.files.record_change();
         Ok(())
     }

@@ -76,7 +76,7 @@ impl SuperblockStats {
 #[derive(Debug)]
 pub(crate) struct SuperblockEntry<F> {
     pub(crate) superblock: Arc<Superblock<F>>,
-    pub(crate) tally: SuperblockStats,
+    pub(crate) stats: SuperblockStats,
     /// The state of all files at which less than this percentage of it was garbage.
     pub(crate) not_worth_compacting_at: Option<((u64, u64), u8)>,
 }
@@ -106,16 +106,16 @@ pub struct SuperblockInfo {
 impl<F> SuperblockEntry<F> {
     /// Accesses the disk, so do not call it with the lock held.
     pub(crate) fn info<D: Disk<File = F>>(&self, disk: &D) -> SuperblockInfo {
-        let tally = &self.tally;
+        let stats = &self.stats;
         SuperblockInfo {
             number: self.superblock.number,
-            sealed: tally.sealed,
-            file_bytes: tally.file_bytes,
-            allocated_bytes: disk.allocated_bytes(&self.superblock.file).unwrap_or(tally.file_bytes),
-            live_chunks: tally.live_chunks,
-            live_bytes: tally.live_bytes,
-            tombstones: tally.tombstones,
-            quarantined_bytes: tally.quarantined_bytes,
+            sealed: stats.sealed,
+            file_bytes: stats.file_bytes,
+            allocated_bytes: disk.allocated_bytes(&self.superblock.file).unwrap_or(stats.file_bytes),
+            live_chunks: stats.live_chunks,
+            live_bytes: stats.live_bytes,
+            tombstones: stats.tombstones,
+            quarantined_bytes: stats.quarantined_bytes,
         }
     }
 }
@@ -136,8 +136,8 @@ impl<F> Default for SuperblockSet<F> {
 }
 
 impl<F> SuperblockSet<F> {
-    pub(crate) fn add(&mut self, superblock: Arc<Superblock<F>>, tally: SuperblockStats) {
-        self.held.insert(superblock.number, SuperblockEntry { superblock, tally, not_worth_compacting_at: None });
+    pub(crate) fn add(&mut self, superblock: Arc<Superblock<F>>, stats: SuperblockStats) {
+        self.held.insert(superblock.number, SuperblockEntry { superblock, stats, not_worth_compacting_at: None });
     }
 
     pub(crate) fn remove(&mut self, number: u32) {
@@ -153,7 +153,7 @@ impl<F> SuperblockSet<F> {
     pub(crate) fn mark_not_worth_compacting(&mut self, number: u32, percent: u8) {
         let changes = self.changes;
         if let Some(held) = self.held.get_mut(&number) {
-            held.not_worth_compacting_at = Some(((changes, held.tally.live_bytes), percent));
+            held.not_worth_compacting_at = Some(((changes, held.stats.live_bytes), percent));
         }
     }
 
@@ -175,28 +175,28 @@ impl<F> SuperblockSet<F> {
     }
 
     pub(crate) fn stats_of(&mut self, number: u32) -> &mut SuperblockStats {
-        &mut self.held.get_mut(&number).expect("what is indexed lies in an open file").tally
+        &mut self.held.get_mut(&number).expect("what is indexed lies in an open file").stats
     }
 
     /// The sum over all files. Quarantined bytes are read from disk and may be any number.
     pub(crate) fn sum(&self, figure: impl Fn(&SuperblockStats) -> u64) -> u64 {
-        self.iter().fold(0, |sum, held| sum.saturating_add(figure(&held.tally)))
+        self.iter().fold(0, |sum, held| sum.saturating_add(figure(&held.stats)))
     }
 
     /// Whether records were unreadable at the last open, and may be readable at the next.
     pub(crate) fn has_unread_records(&self) -> bool {
-        !self.unreadable.is_empty() || self.iter().any(|held| held.tally.has_unread_records)
+        !self.unreadable.is_empty() || self.iter().any(|held| held.stats.has_unread_records)
     }
 
     /// Whether there are records without a footer, besides those of the current superblock.
     pub(crate) fn has_unlisted_records(&self) -> bool {
-        self.has_unread_records() || self.iter().any(|held| held.tally.is_abandoned && !held.tally.sealed)
+        self.has_unread_records() || self.iter().any(|held| held.stats.is_abandoned && !held.stats.sealed)
     }
 
     /// The lowest number of a file other than `except` in which damaged bytes may have been records.
     pub(crate) fn lowest_quarantined(&self, except: u32) -> Option<u32> {
         let is_quarantined =
-            |held: &&SuperblockEntry<F>| held.tally.quarantined_bytes > 0 && held.superblock.number != except;
+            |held: &&SuperblockEntry<F>| held.stats.quarantined_bytes > 0 && held.superblock.number != except;
         self.iter().find(is_quarantined).map(|held| held.superblock.number)
     }
 }

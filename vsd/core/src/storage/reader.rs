@@ -71,14 +71,14 @@ pub(crate) struct EngineShared<D: Disk> {
     pub(crate) disk: D,
     state: RwLock<EngineState<D::File>>,
     /// Why the directory is read-only.
-    refusal: OnceLock<ReadOnlyReason>,
+    read_only_reason: OnceLock<ReadOnlyReason>,
     pub(crate) counters: EngineCounters,
     pub(crate) reserve_bytes: AtomicU64,
     /// Chunks whose newest record is damaged.
     damaged: Mutex<BTreeSet<ChunkKey>>,
     /// Chunks with a failed delete. Its tombstone may be on disk anyway, so they are safe only when they are written
     /// again.
-    doubted: Mutex<HashSet<ChunkKey>>,
+    in_doubt: Mutex<HashSet<ChunkKey>>,
     pool: Arc<BufferPool>,
 }
 
@@ -88,11 +88,11 @@ impl<D: Disk> EngineShared<D> {
         Self {
             disk,
             state: RwLock::new(state),
-            refusal: OnceLock::new(),
+            read_only_reason: OnceLock::new(),
             counters: EngineCounters::default(),
             reserve_bytes: AtomicU64::new(0),
             damaged: Mutex::default(),
-            doubted: Mutex::default(),
+            in_doubt: Mutex::default(),
             pool: Arc::default(),
         }
     }
@@ -111,7 +111,7 @@ impl<D: Disk> EngineShared<D> {
     }
 
     pub(crate) fn suspect_chunks(&self) -> MutexGuard<'_, HashSet<ChunkKey>> {
-        self.doubted.lock().unwrap_or_else(PoisonError::into_inner)
+        self.in_doubt.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn mark_damaged(&self, key: ChunkKey) {
@@ -149,11 +149,11 @@ impl<D: Disk> EngineShared<D> {
 
     /// The first reason is kept.
     pub(crate) fn set_read_only(&self, why: ReadOnlyReason) {
-        self.refusal.get_or_init(|| why);
+        self.read_only_reason.get_or_init(|| why);
     }
 
     pub(crate) fn read_only_reason(&self) -> Option<&ReadOnlyReason> {
-        self.refusal.get()
+        self.read_only_reason.get()
     }
 
     /// The checked payload of `key`. If the chunk is moved during the read, it is read from its new location.
@@ -402,10 +402,10 @@ impl<D: Disk> EngineReader<D> {
             chunks: state.index.chunks(),
             chunk_bytes: state.index.payload_bytes(),
             superblocks: state.files.iter().count() as u64,
-            file_bytes: state.files.sum(|tally| tally.file_bytes),
-            quarantined_bytes: state.files.sum(|tally| tally.quarantined_bytes),
+            file_bytes: state.files.sum(|stats| stats.file_bytes),
+            quarantined_bytes: state.files.sum(|stats| stats.quarantined_bytes),
             damaged,
-            tombstones: state.files.sum(|tally| tally.tombstones),
+            tombstones: state.files.sum(|stats| stats.tombstones),
             reserve_bytes: count(&self.0.reserve_bytes),
             written_bytes: count(&counters.written_bytes),
             fsyncs: count(&counters.fsyncs),

@@ -251,13 +251,13 @@ impl<F: Send + Sync> ScannedFiles<F> {
     /// Adds the records of one file.
     fn read<D: Disk<File = F>>(&mut self, shared: &EngineShared<D>, superblock: Arc<Superblock<F>>, file_bytes: u64) {
         let number = superblock.number;
-        let mut tally = SuperblockStats { file_bytes, is_abandoned: true, ..SuperblockStats::default() };
+        let mut stats = SuperblockStats { file_bytes, is_abandoned: true, ..SuperblockStats::default() };
         let readable = file_bytes.min(SUPERBLOCK_BYTES_MAX);
         let footer = footer(&shared.disk, &superblock.file, superblock.salt, readable);
         if let Footer::Sound { entries, quarantined_bytes } = footer {
-            (tally.sealed, tally.quarantined_bytes) = (true, quarantined_bytes);
-            self.add(&entries, number, &mut tally);
-            shared.state_mut().files.add(superblock, tally);
+            (stats.sealed, stats.quarantined_bytes) = (true, quarantined_bytes);
+            self.add(&entries, number, &mut stats);
+            shared.state_mut().files.add(superblock, stats);
             return;
         }
         let unsynced = injected!(TailNotSynced);
@@ -287,8 +287,8 @@ impl<F: Send + Sync> ScannedFiles<F> {
                 self.findings.push(RecoveryFinding::Withheld { superblock: number, records: all - scan.entries.len() });
             }
         }
-        self.add(&scan.entries, number, &mut tally);
-        shared.state_mut().files.add(Arc::clone(&superblock), tally);
+        self.add(&scan.entries, number, &mut stats);
+        shared.state_mut().files.add(Arc::clone(&superblock), stats);
         let corrupt = scan.corrupt_below(durable_to).collect();
         let obstacle = match () {
             () if !synced => Some("an fsync failed"),
@@ -301,9 +301,9 @@ impl<F: Send + Sync> ScannedFiles<F> {
         self.unsealed.push(UnsealedFile { superblock, entries: scan.entries, corrupt, durable_to, end, obstacle });
     }
 
-    fn add(&mut self, entries: &[FooterEntry], number: u32, tally: &mut SuperblockStats) {
+    fn add(&mut self, entries: &[FooterEntry], number: u32, stats: &mut SuperblockStats) {
         let entries = entries.iter().map(|entry| IndexEntry::new(number, entry));
-        self.entries.extend(entries.inspect(|entry| tally.add(entry)));
+        self.entries.extend(entries.inspect(|entry| stats.add(entry)));
     }
 }
 
@@ -344,13 +344,13 @@ fn seal_recovered<D: Disk>(
         None => tail.seal(shared).map_err(|error| (error.to_string(), is_full(&error))),
     };
     let mut state = shared.state_mut();
-    let tally = state.files.stats_of(number);
-    tally.quarantined_bytes = quarantined_bytes;
-    tally.sequence_min = tally.sequence_min.min(sequence_min);
-    tally.has_unread_records = obstacle.is_some();
+    let stats = state.files.stats_of(number);
+    stats.quarantined_bytes = quarantined_bytes;
+    stats.sequence_min = stats.sequence_min.min(sequence_min);
+    stats.has_unread_records = obstacle.is_some();
     match sealed {
         Ok(footer_bytes) => {
-            (tally.sealed, tally.file_bytes) = (true, end + footer_bytes);
+            (stats.sealed, stats.file_bytes) = (true, end + footer_bytes);
             None
         }
         Err((why, later)) => {

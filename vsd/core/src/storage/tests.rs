@@ -61,8 +61,8 @@ fn a_group_shares_one_fsync_and_a_duplicate_in_it_waits_for_that() {
     let (mut engine, _) = open(&disk);
     write(&mut engine, &[put(2)]);
     let before = engine.reader().stats().fsyncs;
-    let answers = write(&mut engine, &[put(3), put(1), put(4), put(3)]);
-    let outcomes: Vec<_> = answers.into_iter().map(Result::ok).collect();
+    let results = write(&mut engine, &[put(3), put(1), put(4), put(3)]);
+    let outcomes: Vec<_> = results.into_iter().map(Result::ok).collect();
     let [new, known] = [Some(WriteOutcome::Created), Some(WriteOutcome::AlreadyDurable)];
     assert_eq!(outcomes, [new, known, new, new]);
     let stats = engine.reader().stats();
@@ -212,8 +212,8 @@ fn a_group_that_meets_a_full_disk_keeps_what_was_written_before() {
     let (mut engine, _) = Engine::open(disk.clone(), config).expect("opens");
     // the next superblock with its reserve, and more than one chunk but less than two
     disk.with_faults(|faults| faults.enospc_for_good_after = Some(8192 + 20_000));
-    let answers = write(&mut engine, &[put(1), put(2), put(3)]);
-    assert!(matches!(answers[..], [Ok(WriteOutcome::Created), Err(WriteError::Full), Err(WriteError::Full)]));
+    let results = write(&mut engine, &[put(1), put(2), put(3)]);
+    assert!(matches!(results[..], [Ok(WriteOutcome::Created), Err(WriteError::Full), Err(WriteError::Full)]));
     assert!(holds(&engine, 1) && !holds(&engine, 2));
 }
 
@@ -222,8 +222,8 @@ fn full_directory_rejects_new_chunks_and_serves_old_ones() {
     let disk = stored(&[1]);
     let (mut engine, _) = open(&disk);
     disk.set_total_bytes(25_000);
-    let answers = write(&mut engine, &[put(1), put(2)]);
-    assert!(matches!(answers[..], [Ok(WriteOutcome::AlreadyDurable), Err(WriteError::Full)]));
+    let results = write(&mut engine, &[put(1), put(2)]);
+    assert!(matches!(results[..], [Ok(WriteOutcome::AlreadyDurable), Err(WriteError::Full)]));
 }
 
 #[test]
@@ -232,8 +232,8 @@ fn a_full_superblock_is_sealed_and_the_next_begun() {
     let config = || EngineConfig { superblock_bytes_max: 64 << 10, ..EngineConfig::new(DIR, [5; 32]) };
     let (mut engine, _) = Engine::open(disk.clone(), config()).expect("opens");
     let names: Vec<u8> = (0..20).collect();
-    let answers = write(&mut engine, &names.iter().map(|&name| put(name)).collect::<Vec<_>>());
-    assert!(answers.iter().all(|answer| matches!(answer, Ok(WriteOutcome::Created))));
+    let results = write(&mut engine, &names.iter().map(|&name| put(name)).collect::<Vec<_>>());
+    assert!(results.iter().all(|answer| matches!(answer, Ok(WriteOutcome::Created))));
     engine.close();
     let files = disk.files();
     assert_eq!(files.len(), 6, "five, and the one to follow");

@@ -61,14 +61,14 @@ impl SimDisk {
     /// An empty directory on a disk of 1 TiB without faults.
     #[must_use]
     pub fn new() -> Self {
-        let world = SimDiskState {
+        let state = SimDiskState {
             inodes: BTreeMap::new(),
             names: BTreeMap::new(),
             durable_names: BTreeMap::new(),
             dirty_names: BTreeSet::new(),
             next_inode: 0,
             faults: Faults::default(),
-            dice: SimRng(0),
+            rng: SimRng(0),
             total_bytes: 1 << 40,
             foreign_bytes: 0,
             read_only: false,
@@ -77,28 +77,28 @@ impl SimDisk {
             waiting: 0,
             calls: 0,
         };
-        Self(Arc::new((Mutex::new(world), Condvar::new())))
+        Self(Arc::new((Mutex::new(state), Condvar::new())))
     }
 
-    fn world(&self) -> MutexGuard<'_, SimDiskState> {
+    fn state(&self) -> MutexGuard<'_, SimDiskState> {
         self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn wait<'a>(&self, world: MutexGuard<'a, SimDiskState>) -> MutexGuard<'a, SimDiskState> {
-        self.0.1.wait(world).unwrap_or_else(PoisonError::into_inner)
+    fn wait<'a>(&self, state: MutexGuard<'a, SimDiskState>) -> MutexGuard<'a, SimDiskState> {
+        self.0.1.wait(state).unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Every call of the engine starts with this.
     fn call(&self, call: DiskCall) -> io::Result<MutexGuard<'_, SimDiskState>> {
-        let mut world = self.world();
-        while world.stalled.contains(&call) {
-            world.waiting += 1;
+        let mut state = self.state();
+        while state.stalled.contains(&call) {
+            state.waiting += 1;
             self.0.1.notify_all();
-            world = self.wait(world);
-            world.waiting -= 1;
+            state = self.wait(state);
+            state.waiting -= 1;
         }
-        world.calls += 1;
-        match &mut world.faults.killed_after {
+        state.calls += 1;
+        match &mut state.faults.killed_after {
             Some(0) => return Err(io::Error::other("killed")),
             Some(more) => *more -= 1,
             None => {}
@@ -112,99 +112,99 @@ impl SimDisk {
                 | DiskCall::Allocate
                 | DiskCall::Truncate
         );
-        if changes && world.read_only {
+        if changes && state.read_only {
             return Err(io::ErrorKind::ReadOnlyFilesystem.into());
         }
-        Ok(world)
+        Ok(state)
     }
 
     pub fn set_total_bytes(&self, bytes: u64) {
-        self.world().total_bytes = bytes;
+        self.state().total_bytes = bytes;
     }
 
     /// Other files fill the disk up to this much free space.
     pub fn fill_up_to(&self, free_bytes: u64) {
-        let mut world = self.world();
-        world.foreign_bytes = 0;
-        world.foreign_bytes = world.free_bytes().saturating_sub(free_bytes);
+        let mut state = self.state();
+        state.foreign_bytes = 0;
+        state.foreign_bytes = state.free_bytes().saturating_sub(free_bytes);
     }
 
     /// Disk space of the directory's files.
     #[must_use]
     pub fn used_bytes(&self) -> u64 {
-        self.world().used_bytes()
+        self.state().used_bytes()
     }
 
     pub fn set_read_only(&self, read_only: bool) {
-        self.world().read_only = read_only;
+        self.state().read_only = read_only;
     }
 
     /// The file system does not support preallocation.
     pub fn disable_preallocation(&self) {
-        self.world().cannot_allocate = true;
+        self.state().cannot_allocate = true;
     }
 
     /// Makes this range of the file unreadable.
     pub fn set_unreadable(&self, name: &str, range: Range<usize>) {
-        self.world().named(name).unreadable.push(range);
+        self.state().named(name).unreadable.push(range);
     }
 
     pub fn with_faults(&self, change: impl FnOnce(&mut Faults)) {
-        change(&mut self.world().faults);
+        change(&mut self.state().faults);
     }
 
     /// Ends all faults, and removes files of others.
     pub fn clear_faults(&self) {
-        let mut world = self.world();
-        world.faults = Faults::default();
-        (world.read_only, world.foreign_bytes) = (false, 0);
-        world.inodes.values_mut().for_each(|inode| inode.unreadable.clear());
-        drop(world);
+        let mut state = self.state();
+        state.faults = Faults::default();
+        (state.read_only, state.foreign_bytes) = (false, 0);
+        state.inodes.values_mut().for_each(|inode| inode.unreadable.clear());
+        drop(state);
         self.resume_calls();
     }
 
     /// Calls of this kind hang until [`resume_calls`](Self::resume_calls).
     pub fn stall(&self, call: DiskCall) {
-        self.world().stalled.insert(call);
+        self.state().stalled.insert(call);
     }
 
     pub fn resume_calls(&self) {
-        self.world().stalled.clear();
+        self.state().stalled.clear();
         self.0.1.notify_all();
     }
 
     /// Waits until a call hangs.
     pub fn wait_for_stalled(&self) {
-        let mut world = self.world();
-        while world.waiting == 0 {
-            world = self.wait(world);
+        let mut state = self.state();
+        while state.waiting == 0 {
+            state = self.wait(state);
         }
     }
 
     /// The number of calls so far, including failed ones.
     #[must_use]
     pub fn calls(&self) -> usize {
-        self.world().calls
+        self.state().calls
     }
 
     /// Cuts the power and restarts.
-    pub fn power_cycle(&self, dice: &mut SimRng) {
-        let mut world = self.world();
+    pub fn power_cycle(&self, rng: &mut SimRng) {
+        let mut state = self.state();
         let freed: Vec<(u64, BTreeSet<usize>)> =
-            world.inodes.iter().map(|(number, inode)| (*number, &inode.durable_blocks - &inode.blocks)).collect();
+            state.inodes.iter().map(|(number, inode)| (*number, &inode.durable_blocks - &inode.blocks)).collect();
         let removed: Vec<String> =
-            world.durable_names.keys().filter(|name| !world.names.contains_key(*name)).cloned().collect();
-        let mut survives = dice.survival();
-        world.inodes.values_mut().for_each(|inode| inode.reboot(&mut survives));
-        world.reboot_names(&mut survives);
-        if world.used_bytes() > world.total_bytes {
+            state.durable_names.keys().filter(|name| !state.names.contains_key(*name)).cloned().collect();
+        let mut survives = rng.survival();
+        state.inodes.values_mut().for_each(|inode| inode.reboot(&mut survives));
+        state.reboot_names(&mut survives);
+        if state.used_bytes() > state.total_bytes {
             // others have overwritten the freed blocks, so the removal is durable
-            world.durable_names.retain(|name, _| !removed.contains(name));
+            state.durable_names.retain(|name, _| !removed.contains(name));
             for (number, blocks) in freed {
-                blocks.into_iter().for_each(|block| world.inode(number).free(block));
+                blocks.into_iter().for_each(|block| state.inode(number).free(block));
             }
         }
-        let SimDiskState { inodes, names, durable_names, dirty_names, faults, .. } = &mut *world;
+        let SimDiskState { inodes, names, durable_names, dirty_names, faults, .. } = &mut *state;
         names.clone_from(durable_names);
         let named: BTreeSet<u64> = names.values().copied().collect();
         inodes.retain(|number, _| named.contains(number));
@@ -214,8 +214,8 @@ impl SimDisk {
 
     /// Flips a bit of the file on the device and in the cache.
     pub fn flip_bit(&self, name: &str, offset: usize, bit: u8) {
-        let mut world = self.world();
-        let inode = world.named(name);
+        let mut state = self.state();
+        let inode = state.named(name);
         inode.flipped.insert(offset);
         for bytes in [&mut inode.cached, &mut inode.durable] {
             if let Some(byte) = bytes.get_mut(offset) {
@@ -226,8 +226,8 @@ impl SimDisk {
 
     /// Flips a bit of the file on the device, if it was written there. Visible once the cache is dropped.
     pub fn flip_on_platter(&self, name: &str, offset: usize, bit: u8) {
-        let mut world = self.world();
-        let inode = world.named(name);
+        let mut state = self.state();
+        let inode = state.named(name);
         if let Some(byte) = inode.durable.get_mut(offset) {
             *byte ^= 1 << (bit % 8);
             inode.flipped.insert(offset);
@@ -237,8 +237,8 @@ impl SimDisk {
     /// The contents of all files as read through the cache.
     #[must_use]
     pub fn files(&self) -> BTreeMap<String, Vec<u8>> {
-        let world = self.world();
-        world.names.iter().map(|(name, inode)| (name.clone(), world.inodes[inode].cached.clone())).collect()
+        let state = self.state();
+        state.names.iter().map(|(name, inode)| (name.clone(), state.inodes[inode].cached.clone())).collect()
     }
 
     /// Adds a durable file.
@@ -252,10 +252,10 @@ impl SimDisk {
             synced_to: bytes.len(),
             ..Inode::default()
         };
-        let mut world = self.world();
-        let number = world.add(inode);
-        world.names.insert(name.to_owned(), number);
-        world.durable_names.insert(name.to_owned(), number);
+        let mut state = self.state();
+        let number = state.add(inode);
+        state.names.insert(name.to_owned(), number);
+        state.durable_names.insert(name.to_owned(), number);
     }
 }
 
@@ -271,13 +271,13 @@ impl Disk for SimDisk {
     }
 
     fn create(&self, name: &str) -> io::Result<u64> {
-        let mut world = self.call(DiskCall::Create)?;
-        if world.names.contains_key(name) {
+        let mut state = self.call(DiskCall::Create)?;
+        if state.names.contains_key(name) {
             return Err(io::ErrorKind::AlreadyExists.into());
         }
-        let inode = world.add(Inode::default());
-        world.names.insert(name.to_owned(), inode);
-        world.dirty_names.insert(name.to_owned());
+        let inode = state.add(Inode::default());
+        state.names.insert(name.to_owned(), inode);
+        state.dirty_names.insert(name.to_owned());
         Ok(inode)
     }
 
@@ -286,16 +286,16 @@ impl Disk for SimDisk {
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Remove)?;
-        world.names.remove(name).ok_or(io::ErrorKind::NotFound)?;
-        world.dirty_names.insert(name.to_owned());
+        let mut state = self.call(DiskCall::Remove)?;
+        state.names.remove(name).ok_or(io::ErrorKind::NotFound)?;
+        state.dirty_names.insert(name.to_owned());
         Ok(())
     }
 
     fn sync_dir(&self) -> io::Result<()> {
-        let mut world = self.call(DiskCall::SyncDir)?;
-        let failed = fault_fires(&mut world.faults.sync_fails_after);
-        let SimDiskState { names, durable_names, dirty_names, read_only, .. } = &mut *world;
+        let mut state = self.call(DiskCall::SyncDir)?;
+        let failed = fault_fires(&mut state.faults.sync_fails_after);
+        let SimDiskState { names, durable_names, dirty_names, read_only, .. } = &mut *state;
         if failed || (*read_only && !dirty_names.is_empty()) {
             return Err(injected());
         }
@@ -318,12 +318,12 @@ impl Disk for SimDisk {
     }
 
     fn read_at(&self, file: &u64, into: &mut [u8], offset: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Read)?;
-        if let Some(errno) = world.faults.read_errno {
+        let mut state = self.call(DiskCall::Read)?;
+        if let Some(errno) = state.faults.read_errno {
             return Err(io::Error::from_raw_os_error(errno));
         }
-        let failed = fault_fires(&mut world.faults.read_fails_after);
-        let inode = world.inode(*file);
+        let failed = fault_fires(&mut state.faults.read_fails_after);
+        let inode = state.inode(*file);
         let range = at(offset)..at(offset) + into.len();
         if inode.unreadable.iter().any(|bad| bad.start < range.end && range.start < bad.end) {
             return Err(io::Error::from_raw_os_error(EIO));
@@ -336,16 +336,16 @@ impl Disk for SimDisk {
     }
 
     fn write_at(&self, file: &u64, parts: &[&[u8]], offset: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Write)?;
+        let mut state = self.call(DiskCall::Write)?;
         let (mut bytes, offset) = (parts.concat(), at(offset));
-        world.inode(*file).assert_no_overwrite(offset, &bytes);
-        let torn = world.torn(bytes.len());
+        state.inode(*file).assert_no_overwrite(offset, &bytes);
+        let torn = state.torn(bytes.len());
         bytes.truncate(torn.unwrap_or(bytes.len()));
-        let fits = world.take_blocks(*file, offset, bytes.len());
+        let fits = state.take_blocks(*file, offset, bytes.len());
         let full = fits < bytes.len();
         bytes.truncate(fits);
         if !bytes.is_empty() {
-            world.inode(*file).write(offset, bytes);
+            state.inode(*file).write(offset, bytes);
         }
         match torn {
             _ if full => Err(io::ErrorKind::StorageFull.into()),
@@ -355,9 +355,9 @@ impl Disk for SimDisk {
     }
 
     fn punch(&self, file: &u64, offset: u64, bytes: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Punch)?;
-        let failed = fault_fires(&mut world.faults.punch_fails_after);
-        let inode = world.inode(*file);
+        let mut state = self.call(DiskCall::Punch)?;
+        let failed = fault_fires(&mut state.faults.punch_fails_after);
+        let inode = state.inode(*file);
         let (start, end) = (at(offset), at(offset + bytes));
         if failed {
             inode.failed_punches.push(start..end);
@@ -374,12 +374,12 @@ impl Disk for SimDisk {
     }
 
     fn allocate(&self, file: &u64, offset: u64, bytes: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Allocate)?;
-        if world.cannot_allocate {
+        let mut state = self.call(DiskCall::Allocate)?;
+        if state.cannot_allocate {
             return Err(io::ErrorKind::Unsupported.into());
         }
         let bytes = at(bytes);
-        if world.take_blocks(*file, at(offset), bytes) < bytes {
+        if state.take_blocks(*file, at(offset), bytes) < bytes {
             return Err(io::ErrorKind::StorageFull.into());
         }
         Ok(())
@@ -387,8 +387,8 @@ impl Disk for SimDisk {
 
     /// Data behind the new end may reappear after a power cut, until the next sync.
     fn truncate(&self, file: &u64, length: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Truncate)?;
-        let Inode { cached, blocks, synced_to, .. } = world.inode(*file);
+        let mut state = self.call(DiskCall::Truncate)?;
+        let Inode { cached, blocks, synced_to, .. } = state.inode(*file);
         assert!(at(length) >= *synced_to, "synced bytes are cut off");
         cached.resize(at(length), 0);
         let end = cached.len().div_ceil(BLOCK_BYTES);
@@ -398,8 +398,8 @@ impl Disk for SimDisk {
 
     /// Drops clean pages that are completely in the range.
     fn drop_cache(&self, file: &u64, offset: u64, bytes: u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Forget)?;
-        let Inode { cached, durable, pending, .. } = world.inode(*file);
+        let mut state = self.call(DiskCall::Forget)?;
+        let Inode { cached, durable, pending, .. } = state.inode(*file);
         for block in blocks_within(at(offset), at(offset + bytes).min(cached.len()).next_multiple_of(BLOCK_BYTES)) {
             let page = block * BLOCK_BYTES..cached.len().min((block + 1) * BLOCK_BYTES);
             let waits = |(offset, bytes): &(usize, Vec<u8>)| *offset < page.end && page.start < offset + bytes.len();
@@ -415,13 +415,13 @@ impl Disk for SimDisk {
     }
 
     fn sync(&self, file: &u64) -> io::Result<()> {
-        let mut world = self.call(DiskCall::Sync)?;
-        let failed = fault_fires(&mut world.faults.sync_fails_after);
-        let SimDiskState { inodes, dice, read_only, .. } = &mut *world;
+        let mut state = self.call(DiskCall::Sync)?;
+        let failed = fault_fires(&mut state.faults.sync_fails_after);
+        let SimDiskState { inodes, rng, read_only, .. } = &mut *state;
         let inode = inodes.get_mut(file).expect("files are not kept open over a power cut");
         let pending = std::mem::take(&mut inode.pending);
         if failed || (*read_only && !pending.is_empty()) {
-            let mut survives = dice.survival();
+            let mut survives = rng.survival();
             for (offset, bytes) in pending {
                 inode.keep(offset, &bytes, &mut survives);
             }
@@ -437,7 +437,7 @@ impl Disk for SimDisk {
     }
 
     fn space(&self) -> io::Result<DiskSpace> {
-        let world = self.call(DiskCall::Space)?;
-        Ok(DiskSpace { total: world.total_bytes, free: world.free_bytes() })
+        let state = self.call(DiskCall::Space)?;
+        Ok(DiskSpace { total: state.total_bytes, free: state.free_bytes() })
     }
 }

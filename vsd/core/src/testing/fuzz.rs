@@ -347,9 +347,9 @@ mod tests {
         for decoder in Decoder::ALL {
             for sample in decoder.samples() {
                 assert!(decoder.accepts(&sample), "{decoder:?}");
-                let mut mended = sample.clone();
-                decoder.fix_checksums(&mut mended);
-                assert_eq!(mended, sample, "{decoder:?}");
+                let mut fixed = sample.clone();
+                decoder.fix_checksums(&mut fixed);
+                assert_eq!(fixed, sample, "{decoder:?}");
             }
         }
     }

@@ -106,7 +106,7 @@ pub(super) struct SimDiskState {
     pub(super) next_inode: u64,
     pub(super) faults: Faults,
     /// Decides what a failed call has done.
-    pub(super) dice: SimRng,
+    pub(super) rng: SimRng,
     pub(super) total_bytes: u64,
     /// Bytes of other files on the disk.
     pub(super) foreign_bytes: u64,
@@ -189,8 +189,8 @@ impl SimDiskState {
 
     /// How much of a write is done, if it fails.
     pub(super) fn torn(&mut self, bytes: usize) -> Option<usize> {
-        let killed = self.faults.killed_after == Some(0) && self.dice.below(2) == 0;
-        (fault_fires(&mut self.faults.write_fails_after) || killed).then(|| self.dice.below(bytes.max(1)))
+        let killed = self.faults.killed_after == Some(0) && self.rng.below(2) == 0;
+        (fault_fires(&mut self.faults.write_fails_after) || killed).then(|| self.rng.below(bytes.max(1)))
     }
 }
 

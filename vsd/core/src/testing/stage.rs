@@ -42,7 +42,7 @@ use crate::{
 /// The cluster as its leader sees it. Clones share it.
 #[derive(Clone)]
 pub(crate) struct TestCluster {
-    scene: Arc<Mutex<TestClusterInner>>,
+    inner: Arc<Mutex<TestClusterInner>>,
     layouts: LayoutCache,
 }
 
@@ -50,56 +50,56 @@ pub(crate) struct TestCluster {
 type CrashPoint = (fn(&Command) -> bool, bool);
 
 struct TestClusterInner {
-    world: TestMeta,
-    picture: ClusterView,
+    meta: TestMeta,
+    view: ClusterView,
     held: BTreeMap<ChunkHash, (Bytes, BTreeSet<NodeId>)>,
     now: Duration,
     /// Sleeps never end later than this.
     until: Duration,
     /// Where the leader crashes.
-    dies: Option<CrashPoint>,
+    crash_at: Option<CrashPoint>,
     proposed: Vec<Command>,
 }
 
 impl TestCluster {
     /// A cluster with this many nodes, led by the first one.
     pub(crate) fn of(nodes: u8) -> Self {
-        let world = TestMeta::of(nodes);
+        let meta = TestMeta::of(nodes);
         let node = |id| ClusterNode { state: NodeState::Up, ..ClusterNode::unknown(NodeId(id)) };
-        let epoch = world.view().current_epoch().expect("readable").expect("bootstrapped");
-        let picture = ClusterView { leader: Some(NodeId(1)), epoch, nodes: (1..=nodes.into()).map(node).collect() };
+        let epoch = meta.view().current_epoch().expect("readable").expect("bootstrapped");
+        let view = ClusterView { leader: Some(NodeId(1)), epoch, nodes: (1..=nodes.into()).map(node).collect() };
         let zero = Duration::ZERO;
-        let scene = TestClusterInner {
-            world,
-            picture,
+        let inner = TestClusterInner {
+            meta,
+            view,
             held: BTreeMap::new(),
             now: zero,
             until: zero,
-            dies: None,
+            crash_at: None,
             proposed: vec![],
         };
-        Self { scene: Arc::new(Mutex::new(scene)), layouts: LayoutCache::default() }
+        Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
     }
 
-    fn scene(&self) -> MutexGuard<'_, TestClusterInner> {
-        self.scene.lock().unwrap_or_else(PoisonError::into_inner)
+    fn inner(&self) -> MutexGuard<'_, TestClusterInner> {
+        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Applies a command of another node.
     pub(crate) fn run(&self, command: Command) {
-        let response = self.scene().world.run(command);
+        let response = self.inner().meta.run(command);
         assert!(code(&response).is_none(), "{response:?}");
     }
 
     /// Adds a video with two tracks of one chunk each, stored on every node of the layout.
     pub(crate) fn add_video(&self, n: u8) -> AssetId {
-        let mut scene = self.scene();
-        let (asset, ballot) = (scene.world.open(begin(n)), Ballot(1));
-        let nodes = scene.world.view().current_layout().expect("readable").expect("bootstrapped").nodes;
+        let mut inner = self.inner();
+        let (asset, ballot) = (inner.meta.open(begin(n)), Ballot(1));
+        let nodes = inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
         let nodes: BTreeSet<_> = nodes.iter().map(|node| node.id).collect();
         let mut part = |name, byte: u8| {
             let hash = Hash::of(&[byte]);
-            scene.held.insert(hash, (Bytes::from(vec![byte]), nodes.clone()));
+            inner.held.insert(hash, (Bytes::from(vec![byte]), nodes.clone()));
             part_of(name, 0, vec![ChunkRef { hash, bytes: 1 }])
         };
         let (original, video) = (part(ORIGINAL_TRACK, n), part("v0", 100 + n));
@@ -112,7 +112,7 @@ impl TestCluster {
             put(asset, ballot, &video),
             commit(n, vec![track_of("v0", ballot, &[video], 100 + n)], ballot),
         ] {
-            let response = scene.world.run(command);
+            let response = inner.meta.run(command);
             assert!(code(&response).is_none(), "{response:?}");
         }
         asset
@@ -125,25 +125,25 @@ impl TestCluster {
     }
 
     pub(crate) fn set_layout(&self, ids: &[u64]) {
-        let mut scene = self.scene();
-        scene.world.set_layout(ids);
-        scene.picture.epoch = scene.picture.epoch.next();
+        let mut inner = self.inner();
+        inner.meta.set_layout(ids);
+        inner.view.epoch = inner.view.epoch.next();
     }
 
     pub(crate) fn set_condition(&self, node: u64, state: NodeState) {
-        let mut scene = self.scene();
-        let node = scene.picture.nodes.iter_mut().find(|known| known.id == NodeId(node)).expect("it is known");
+        let mut inner = self.inner();
+        let node = inner.view.nodes.iter_mut().find(|known| known.id == NodeId(node)).expect("it is known");
         node.state = state;
     }
 
     /// The leader crashes before or after this command is applied.
-    pub(crate) fn crash_leader_at(&self, dies: fn(&Command) -> bool, applied: bool) {
-        self.scene().dies = Some((dies, applied));
+    pub(crate) fn crash_leader_at(&self, crash_at: fn(&Command) -> bool, applied: bool) {
+        self.inner().crash_at = Some((crash_at, applied));
     }
 
     /// The same node leads again in a new term.
     pub(crate) fn elect_again(&self) {
-        self.scene().dies = None;
+        self.inner().crash_at = None;
         let term = self.state().view().clock().expect("readable").term.term + 1;
         self.run(Command::Tick { term: LeaderTerm::new(term, NodeId(1)), elapsed_ms: 1 });
     }
@@ -154,22 +154,22 @@ impl TestCluster {
         work: impl FnOnce(Arc<Repairer<Self>>) -> F + 'static,
         secs: u64,
     ) -> Vec<Command> {
-        let until = self.scene().now + Duration::from_secs(secs);
-        self.scene().until = until;
-        self.scene().proposed.clear();
+        let until = self.inner().now + Duration::from_secs(secs);
+        self.inner().until = until;
+        self.inner().proposed.clear();
         let (mut pool, repairer) = (LocalPool::new(), Arc::new(Repairer::new(self.clone())));
         let working = async move { work(repairer).await };
         pool.spawner().spawn_local(working).expect("the pool is there");
         pool.run_until_stalled();
-        std::mem::take(&mut self.scene().proposed)
+        std::mem::take(&mut self.inner().proposed)
     }
 
     pub(crate) fn state(&self) -> TestState {
-        TestState(self.scene().world.tables.clone())
+        TestState(self.inner().meta.tables.clone())
     }
 
     pub(crate) fn asset(&self, id: AssetId) -> AssetRecord {
-        self.scene().world.asset(id)
+        self.inner().meta.asset(id)
     }
 
     pub(crate) fn jobs(&self) -> Vec<JobRecord> {
@@ -191,8 +191,8 @@ impl MetaState for TestState {
 
 impl ChunkSource for TestCluster {
     async fn get(&self, node: NodeId, _: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
-        let scene = self.scene();
-        let held = scene.held.get(&chunk).filter(|(_, nodes)| nodes.contains(&node));
+        let inner = self.inner();
+        let held = inner.held.get(&chunk).filter(|(_, nodes)| nodes.contains(&node));
         held.map(|(bytes, _)| bytes.clone()).ok_or_else(|| FetchError::Absent(format!("{node} has no {chunk}")))
     }
 
@@ -211,7 +211,7 @@ impl NodeHost for TestCluster {
     }
 
     fn now(&self) -> Duration {
-        self.scene().now
+        self.inner().now
     }
 
     fn wall_ms(&self) -> u64 {
@@ -221,10 +221,10 @@ impl NodeHost for TestCluster {
     /// The cluster's clock advances too.
     async fn sleep(&self, wait: Duration) {
         let is_over = {
-            let mut scene = self.scene();
-            scene.now += wait;
-            scene.world.advance_ms(u64::try_from(wait.as_millis()).expect("not that long"));
-            scene.now > scene.until
+            let mut inner = self.inner();
+            inner.now += wait;
+            inner.meta.advance_ms(u64::try_from(wait.as_millis()).expect("not that long"));
+            inner.now > inner.until
         };
         if is_over {
             pending::<()>().await;
@@ -232,11 +232,11 @@ impl NodeHost for TestCluster {
     }
 
     fn cluster_view(&self) -> Arc<ClusterView> {
-        Arc::new(self.scene().picture.clone())
+        Arc::new(self.inner().view.clone())
     }
 
     fn leader_term(&self) -> Option<LeaderTerm> {
-        self.scene().world.view().clock().ok().map(|clock| clock.term)
+        self.inner().meta.view().clock().ok().map(|clock| clock.term)
     }
 
     fn incarnation(&self) -> u64 {
@@ -256,22 +256,22 @@ impl NodeHost for TestCluster {
     }
 
     async fn propose(&self, command: Command) -> Result<Response, Unavailable> {
-        let (response, dies) = {
-            let mut scene = self.scene();
-            let dies = scene.dies.filter(|(dies, _)| dies(&command));
-            scene.proposed.push(command.clone());
-            let is_applied = dies.is_none_or(|(_, applied)| applied);
-            (is_applied.then(|| scene.world.run(command)), dies.is_some())
+        let (response, crash_at) = {
+            let mut inner = self.inner();
+            let crash_at = inner.crash_at.filter(|(crash_at, _)| crash_at(&command));
+            inner.proposed.push(command.clone());
+            let is_applied = crash_at.is_none_or(|(_, applied)| applied);
+            (is_applied.then(|| inner.meta.run(command)), crash_at.is_some())
         };
-        match response.filter(|_| !dies) {
+        match response.filter(|_| !crash_at) {
             Some(response) => Ok(response),
             None => pending().await,
         }
     }
 
     async fn query_chunks(&self, question: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
-        let scene = self.scene();
-        let has = |chunk| scene.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&question.node));
+        let inner = self.inner();
+        let has = |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&question.node));
         chunks.iter().map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing }).collect()
     }
 
@@ -284,7 +284,7 @@ impl NodeHost for TestCluster {
         _: u64,
         _: Duration,
     ) -> Result<(), PutError> {
-        self.scene().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);
+        self.inner().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);
         Ok(())
     }
 

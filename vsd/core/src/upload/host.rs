@@ -44,12 +44,12 @@ pub trait UploadHost: Send + Sync {
 
     fn append_spool(
         &self,
-        film: Self::SpoolWriter,
+        file: Self::SpoolWriter,
         bytes: Bytes,
     ) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
 
     /// Makes the complete file durable.
-    fn sync_spool(&self, film: Self::SpoolWriter) -> impl Future<Output = Result<(), Failure>> + Send;
+    fn sync_spool(&self, file: Self::SpoolWriter) -> impl Future<Output = Result<(), Failure>> + Send;
 
     /// Runs ffprobe on the spooled file and plans its tracks.
     ///
@@ -70,7 +70,7 @@ pub trait UploadHost: Send + Sync {
     }
 
     /// For logs, metrics and traces. Nothing depends on it.
-    fn on_event(&self, news: UploadEvent<'_>);
+    fn on_event(&self, event: UploadEvent<'_>);
 }
 
 /// A running ffmpeg. Its output is a fragmented MP4 stream, or text.

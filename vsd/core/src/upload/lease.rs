@@ -33,40 +33,40 @@ use crate::{
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// Renews the lease once this node owns the upload. Returns when another node owns it.
-pub(crate) async fn keep_lease<W: UploadHost>(shop: &W, upload: UploadId) {
+pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
     let mut was_held = false;
     loop {
-        let looked = check_lease(shop, upload, was_held).await;
+        let looked = check_lease(host, upload, was_held).await;
         let (renewal, pause) = looked.unwrap_or_else(|failure| {
-            shop.on_event(UploadEvent::LeaseNotRenewed(&failure));
+            host.on_event(UploadEvent::LeaseNotRenewed(&failure));
             (LeaseAction::Wait, RETRY_DELAY)
         });
         match renewal {
             LeaseAction::Renew(ballot) => {
                 was_held = true;
-                let renewed = shop.node().propose(Command::LeaseRenew { upload, ballot }).await.map_err(Failure::from);
+                let renewed = host.node().propose(Command::LeaseRenew { upload, ballot }).await.map_err(Failure::from);
                 // another attempt may have taken it over meanwhile, which the next check shows
                 if let Err(failure) = renewed.and_then(|renewed| Ok(renewed.into_result()?)) {
-                    shop.on_event(UploadEvent::LeaseNotRenewed(&failure));
+                    host.on_event(UploadEvent::LeaseNotRenewed(&failure));
                 }
             }
             LeaseAction::Wait => {}
             LeaseAction::Stop => return,
         }
-        shop.node().sleep(pause).await;
+        host.node().sleep(pause).await;
     }
 }
 
 async fn check_lease<W: UploadHost>(
-    shop: &W,
+    host: &W,
     upload: UploadId,
     was_held: bool,
 ) -> Result<(LeaseAction, Duration), Failure> {
-    let state = shop.node().linearizable_state().await?;
+    let state = host.node().linearizable_state().await?;
     let found = state.view().setting(SettingName::UploadLease).and_then(|ms| Ok((ms, state.view().upload(upload)?)));
     let (lease_ms, record) = found.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     Ok((
-        lease_action(record.as_ref(), shop.node().node_id(), was_held),
+        lease_action(record.as_ref(), host.node().node_id(), was_held),
         Duration::from_millis(lease_ms) / RENEWALS_PER_LEASE,
     ))
 }
@@ -204,9 +204,9 @@ mod tests {
 
     #[test]
     fn upload_is_taken_over_only_after_ten_missed_leases() {
-        let film = (Hash::of(b"film"), 4);
-        let stored = upload(UploadPhase::Stored { sha256: film.0, bytes: film.1 });
-        let received = upload(UploadPhase::Received { sha256: film.0, bytes: film.1 });
+        let file = (Hash::of(b"film"), 4);
+        let stored = upload(UploadPhase::Stored { sha256: file.0, bytes: file.1 });
+        let received = upload(UploadPhase::Received { sha256: file.0, bytes: file.1 });
         let role_of = |record: &UploadRecord, node: u64, leases: u64| {
             upload_role(record, NodeId(node), RENEWED.plus_ms(leases * LEASE_MS + 1), LEASE_MS)
         };

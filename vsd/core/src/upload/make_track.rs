@@ -84,15 +84,15 @@ impl RetryHistory {
         known.get(&plan.track.name).cloned().unwrap_or(TrackRetries { next: plan, deaths: 0 })
     }
 
-    fn keep(&self, tried: &TrackRetries) {
+    fn keep(&self, retries: &TrackRetries) {
         let mut known = self.tracks.lock().unwrap_or_else(PoisonError::into_inner);
-        known.insert(tried.next.track.name.clone(), tried.clone());
+        known.insert(retries.next.track.name.clone(), retries.clone());
     }
 }
 
 /// The result of `work`, unless processing stops first.
-pub(crate) async fn unless_cancelled<T>(shop: &impl UploadHost, work: impl Future<Output = T>) -> Result<T, Failure> {
-    match select(pin!(shop.cancelled()), pin!(work)).await {
+pub(crate) async fn unless_cancelled<T>(host: &impl UploadHost, work: impl Future<Output = T>) -> Result<T, Failure> {
+    match select(pin!(host.cancelled()), pin!(work)).await {
         Either::Left(_) => Err(Failure::new(ErrorCode::Unreachable, "upload processing was cancelled")),
         Either::Right((ended, _)) => Ok(ended),
     }
@@ -104,45 +104,45 @@ impl<W: UploadHost> TrackWriter<'_, W> {
         &self,
         plan: TrackPlan,
         film_bytes: u64,
-        trials: &RetryHistory,
+        history: &RetryHistory,
         reached: impl Fn(u64) + Send + Sync,
     ) -> Result<Track, TrackError> {
-        let mut tried = trials.of(plan);
+        let mut retries = history.of(plan);
         loop {
-            let (why, hidden) = match self.try_make_track(&tried.next, film_bytes, &reached).await {
-                Err(TrackError::Killed(why)) if tried.deaths < RESTARTS_MAX => {
-                    tried.deaths += 1;
-                    self.host.on_event(UploadEvent::ProcessKilled { track: &tried.next.track.name, why: &why });
+            let (why, hidden) = match self.try_make_track(&retries.next, film_bytes, &reached).await {
+                Err(TrackError::Killed(why)) if retries.deaths < RESTARTS_MAX => {
+                    retries.deaths += 1;
+                    self.host.on_event(UploadEvent::ProcessKilled { track: &retries.next.track.name, why: &why });
                     unless_cancelled(self.host, self.host.node().sleep(RESTART_DELAY))
                         .await
                         .map_err(TrackError::StoreFailed)?;
-                    self.save_retry(&tried, trials)?;
+                    self.save_retry(&retries, history)?;
                     continue;
                 }
                 Err(TrackError::CopyFailed(why) | TrackError::Killed(why)) => (why, false),
                 Err(TrackError::HiddenStart) => ("an edit list hides its first frames".to_owned(), true),
                 Err(TrackError::StoreFailed(failure)) => {
                     // it had made progress since the last kill
-                    tried.deaths = 0;
-                    trials.keep(&tried);
+                    retries.deaths = 0;
+                    history.keep(&retries);
                     return Err(TrackError::StoreFailed(failure));
                 }
                 made => return made,
             };
-            tried.next = tried.next.fallback(hidden).ok_or_else(|| TrackError::Unusable(why.clone()))?;
+            retries.next = retries.next.fallback(hidden).ok_or_else(|| TrackError::Unusable(why.clone()))?;
             self.host.on_event(UploadEvent::Fallback {
-                track: &tried.next.track.name,
+                track: &retries.next.track.name,
                 why: &why,
-                means: tried.next.mode,
+                means: retries.next.mode,
             });
-            self.save_retry(&tried, trials)?;
+            self.save_retry(&retries, history)?;
         }
     }
 
     /// Remembers what to try next. That can be tried at once, unless parts of the last attempt are committed.
-    fn save_retry(&self, tried: &TrackRetries, trials: &RetryHistory) -> Result<(), TrackError> {
-        trials.keep(tried);
-        if self.has_committed(&tried.next.track.name) { Err(TrackError::NewBallot) } else { Ok(()) }
+    fn save_retry(&self, retries: &TrackRetries, history: &RetryHistory) -> Result<(), TrackError> {
+        history.keep(retries);
+        if self.has_committed(&retries.next.track.name) { Err(TrackError::NewBallot) } else { Ok(()) }
     }
 
     async fn try_make_track(

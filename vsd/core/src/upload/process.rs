@@ -118,34 +118,34 @@ fn rejected(why: impl Into<String>) -> Failure {
 }
 
 /// Processes an upload whose file is complete in the spool or stored, with retries, and renews its lease.
-pub async fn process_upload<W: UploadHost>(shop: &W, upload: UploadId) -> UploadOutcome {
+pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
     let keeping = async {
-        keep_lease(shop, upload).await;
-        shop.on_event(UploadEvent::OwnershipLost);
-        shop.cancel();
+        keep_lease(host, upload).await;
+        host.on_event(UploadEvent::OwnershipLost);
+        host.cancel();
         // the attempt ends by itself
         pending().await
     };
-    select(pin!(retry_until_done(shop, upload)), pin!(keeping)).await.factor_first().0
+    select(pin!(retry_until_done(host, upload)), pin!(keeping)).await.factor_first().0
 }
 
-async fn retry_until_done<W: UploadHost>(shop: &W, upload: UploadId) -> UploadOutcome {
+async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
     let mut wait = RETRY_MIN;
-    let (mut is_guest, trials) = (false, RetryHistory::default());
+    let (mut is_guest, history) = (false, RetryHistory::default());
     loop {
-        let Ok(turn) = unless_cancelled(shop, shop.acquire_slot()).await else { return UploadOutcome::Cancelled };
-        let mut broken = Box::pin(attempt(shop, upload, &trials, &mut is_guest)).await;
+        let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else { return UploadOutcome::Cancelled };
+        let mut broken = Box::pin(attempt(host, upload, &history, &mut is_guest)).await;
         drop(turn);
-        if shop.cancelled().now_or_never().is_some() {
+        if host.cancelled().now_or_never().is_some() {
             return UploadOutcome::Cancelled;
         }
         // the log may reject a command for other reasons, so the record decides
-        if matches!(broken, Err(AttemptError::NotOurs)) && !is_over(shop, upload).await {
+        if matches!(broken, Err(AttemptError::NotOurs)) && !is_over(host, upload).await {
             broken = Err(AttemptError::Retry(internal("the metadata log refused a command of this upload")));
         }
         // another node has taken it over after all
         if matches!(&broken, Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::Busy)
-            && is_over(shop, upload).await
+            && is_over(host, upload).await
         {
             return UploadOutcome::Finished;
         }
@@ -153,14 +153,14 @@ async fn retry_until_done<W: UploadHost>(shop: &W, upload: UploadId) -> UploadOu
             Ok(()) | Err(AttemptError::NotOurs) => return UploadOutcome::Finished,
             Err(AttemptError::NewBallot) => continue,
             Err(AttemptError::Decline(failure)) => {
-                shop.on_event(UploadEvent::Declined(&failure));
+                host.on_event(UploadEvent::Declined(&failure));
                 return UploadOutcome::Declined;
             }
             Err(AttemptError::Rejected(failure) | AttemptError::Retry(failure)) => {
-                shop.on_event(UploadEvent::RetryScheduled(&failure))
+                host.on_event(UploadEvent::RetryScheduled(&failure))
             }
         }
-        if unless_cancelled(shop, shop.node().sleep(wait)).await.is_err() {
+        if unless_cancelled(host, host.node().sleep(wait)).await.is_err() {
             return UploadOutcome::Cancelled;
         }
         wait = (wait * 2).min(RETRY_MAX);
@@ -168,58 +168,58 @@ async fn retry_until_done<W: UploadHost>(shop: &W, upload: UploadId) -> UploadOu
 }
 
 /// Whether the upload is finished or belongs to another node; `false` if unknown.
-async fn is_over<W: UploadHost>(shop: &W, upload: UploadId) -> bool {
-    let Ok(state) = shop.node().linearizable_state().await else { return false };
+async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
+    let Ok(state) = host.node().linearizable_state().await else { return false };
     let record = state.view().upload(upload);
-    record.is_ok_and(|record| record.is_none_or(|record| record.is_over() || record.node != shop.node().node_id()))
+    record.is_ok_and(|record| record.is_none_or(|record| record.is_over() || record.node != host.node().node_id()))
 }
 
 /// One attempt. With `is_guest` this node has not received the file, and fetches the stored original.
 async fn attempt<W: UploadHost>(
-    shop: &W,
+    host: &W,
     upload: UploadId,
-    trials: &RetryHistory,
+    history: &RetryHistory,
     is_guest: &mut bool,
 ) -> Result<(), AttemptError> {
     let record = {
-        let state = shop.node().linearizable_state().await?;
+        let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
         let lease_ms = view.setting(SettingName::UploadLease)?;
-        if upload_role(&record, shop.node().node_id(), view.cluster_time()?, lease_ms) == UploadRole::NotInvolved {
+        if upload_role(&record, host.node().node_id(), view.cluster_time()?, lease_ms) == UploadRole::NotInvolved {
             return Err(AttemptError::NotOurs);
         }
         record
     };
     if let UploadPhase::Stored { bytes, .. } = record.phase
-        && !shop.is_spooled(bytes)?
+        && !host.is_spooled(bytes)?
     {
         // before the takeover, because the former owner then deletes its spool
-        shop.check_spool_space(bytes).map_err(AttemptError::Decline)?;
+        host.check_spool_space(bytes).map_err(AttemptError::Decline)?;
         *is_guest = true;
     }
-    Attempt::begin(shop, upload, trials).await?.finish(*is_guest).await
+    Attempt::begin(host, upload, history).await?.finish(*is_guest).await
 }
 
 /// One attempt with its own ballot.
 struct Attempt<'a, W> {
-    shop: &'a W,
+    host: &'a W,
     record: UploadRecord,
     writer: TrackWriter<'a, W>,
-    trials: &'a RetryHistory,
+    history: &'a RetryHistory,
     sha256: Hash,
     bytes: u64,
 }
 
 impl<'a, W: UploadHost> Attempt<'a, W> {
     /// Takes the upload over, which stops all earlier attempts.
-    async fn begin(shop: &'a W, upload: UploadId, trials: &'a RetryHistory) -> Result<Self, AttemptError> {
-        let take = Command::UploadTakeOver { upload, node: shop.node().node_id() };
-        let opened = shop.node().propose(take).await?.into_result().map_err(Failure::from)?;
+    async fn begin(host: &'a W, upload: UploadId, history: &'a RetryHistory) -> Result<Self, AttemptError> {
+        let take = Command::UploadTakeOver { upload, node: host.node().node_id() };
+        let opened = host.node().propose(take).await?.into_result().map_err(Failure::from)?;
         let Response::Opened { ballot, asset, version, scheme, since, .. } = opened else {
             return Err(AttemptError::NotOurs);
         };
-        let state = shop.node().linearizable_state().await?;
+        let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
         let (UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes }) = record.phase else {
@@ -227,8 +227,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
         let layout =
             view.layout(since)?.ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
-        let writer = TrackWriter { host: shop, asset, version, ballot, scheme, layout, committed: Mutex::default() };
-        Ok(Self { shop, record, writer, trials, sha256, bytes })
+        let writer = TrackWriter { host, asset, version, ballot, scheme, layout, committed: Mutex::default() };
+        Ok(Self { host, record, writer, history, sha256, bytes })
     }
 
     fn asset(&self) -> AssetId {
@@ -258,14 +258,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     async fn steps(&self) -> Result<(), AttemptError> {
         self.report_stage(ProcessingStage::Probing);
-        if !self.shop.is_spooled(self.bytes)? {
+        if !self.host.is_spooled(self.bytes)? {
             if !self.is_stored() {
                 return Err(AttemptError::Rejected(Failure::new(
                     ErrorCode::Integrity,
                     "the uploaded file is missing from the spool: upload it again",
                 )));
             }
-            unless_cancelled(self.shop, self.fetch_original()).await??;
+            unless_cancelled(self.host, self.fetch_original()).await??;
         }
         let plan = match self.probe().await? {
             Ok(plan) => plan,
@@ -274,10 +274,10 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
         if !self.is_stored() && self.record.options.keep_original {
             self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
-            let track = unless_cancelled(self.shop, self.store_original(&plan.source.container)).await??;
+            let track = unless_cancelled(self.host, self.store_original(&plan.source.container)).await??;
             let (upload, ballot, source) = (self.record.id, self.ballot(), plan.source.clone());
             match self.propose(Command::OriginalStored { upload, ballot, source, track: Box::new(track) }).await? {
-                Response::Listed { video, .. } => self.shop.on_event(UploadEvent::Listed(video)),
+                Response::Listed { video, .. } => self.host.on_event(UploadEvent::Listed(video)),
                 _ => return Err(AttemptError::NotOurs),
             }
         }
@@ -286,13 +286,13 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next retry.
     async fn probe(&self) -> Result<Result<MediaPlan, String>, AttemptError> {
-        match unless_cancelled(self.shop, self.shop.probe()).await? {
+        match unless_cancelled(self.host, self.host.probe()).await? {
             Ok(plan) => {
-                self.trials.probe_deaths.store(0, Relaxed);
+                self.history.probe_deaths.store(0, Relaxed);
                 Ok(Ok(plan))
             }
             Err(ProcessError::NotRunnable(failure)) => Err(AttemptError::Retry(failure)),
-            Err(ProcessError::Killed(why)) if self.trials.probe_deaths.fetch_add(1, Relaxed) < PROBE_KILLS_MAX => {
+            Err(ProcessError::Killed(why)) if self.history.probe_deaths.fetch_add(1, Relaxed) < PROBE_KILLS_MAX => {
                 Err(AttemptError::Retry(internal(why)))
             }
             Err(ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why)) => Ok(Err(why)),
@@ -301,36 +301,36 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     fn report_stage(&self, stage: ProcessingStage) {
         let (copies, quorum) = self.writer.copies_and_quorum();
-        self.shop.on_event(UploadEvent::StageStarted { stage, copies, quorum });
+        self.host.on_event(UploadEvent::StageStarted { stage, copies, quorum });
     }
 
     /// Restores the spool from the stored and verified chunks of the original.
     async fn fetch_original(&self) -> Result<(), AttemptError> {
-        let (shop, shell) = (self.shop, self.shop.node());
-        let head = shell.linearizable_state().await?.view().head(self.asset())?.ok_or(AttemptError::NotOurs)?;
+        let (host, node) = (self.host, self.host.node());
+        let head = node.linearizable_state().await?.view().head(self.asset())?.ok_or(AttemptError::NotOurs)?;
         let original = head.tracks.iter().find(|track| track.name == ORIGINAL_TRACK);
         let original = original.ok_or_else(|| internal("the manifest does not list the original"))?;
-        let mut film = shop.create_spool().await?;
+        let mut file = host.create_spool().await?;
         let mut left = self.bytes;
         for no in 0..original.parts.len() {
-            shop.check_spool_space(left)?;
+            host.check_spool_space(left)?;
             let (part, layouts, nodes) = self.original_part(&head, original, no).await?;
-            let picture = shell.cluster_view();
-            let is_silent = |node: &NodeId| picture.target_state(*node).is_silent();
+            let cluster = node.cluster_view();
+            let is_silent = |node: &NodeId| cluster.target_state(*node).is_silent();
             let mut away: Vec<_> = nodes.iter().copied().filter(is_silent).collect();
             for chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
                 let (group, member) = part.group_of(head.asset, head.scheme, chunk);
                 let known =
                     ReadContext { layouts: &layouts, nodes: &nodes, unavailable: &away, misplaced: &part.misplaced };
-                let got = read_group(shell, head.asset, &group, &[member], &known).await;
+                let got = read_group(node, head.asset, &group, &[member], &known).await;
                 away.extend(got.unavailable);
                 for bytes in got.members? {
                     left = left.saturating_sub(bytes.len() as u64);
-                    film = shop.append_spool(film, bytes).await?;
+                    file = host.append_spool(file, bytes).await?;
                 }
             }
         }
-        Ok(shop.sync_spool(film).await?)
+        Ok(host.sync_spool(file).await?)
     }
 
     /// A manifest part of the original, and where its chunks are.
@@ -340,15 +340,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         original: &Track,
         no: usize,
     ) -> Result<(Part, Vec<Layout>, Vec<NodeId>), AttemptError> {
-        let shell = self.shop.node();
-        let state = shell.linearizable_state().await?;
+        let node = self.host.node();
+        let state = node.linearizable_state().await?;
         let view = state.view();
         let number = u32::try_from(no).unwrap_or(u32::MAX);
         let stored = view.part(head.asset, head.version, original.ballot, ORIGINAL_TRACK, number)?;
         let named = stored.filter(|bytes| original.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
         let bytes = named.ok_or_else(|| internal(format!("manifest part {no} of the original is missing")))?;
         let part = Part::decode(&bytes).map_err(|why| internal(format!("part {no} of the stored original: {why}")))?;
-        let layouts = shell.layouts().for_reader(&view, head.placement_epoch)?;
+        let layouts = node.layouts().for_reader(&view, head.placement_epoch)?;
         let nodes = view.nodes(None, PAGE_ITEMS_MAX)?;
         Ok((
             part,
@@ -359,11 +359,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     async fn store_original(&self, container: &str) -> Result<Track, AttemptError> {
         let (mut sender, segments) = mpsc::channel(0);
-        let chunk_bytes_max = self.shop.chunk_bytes_max();
+        let chunk_bytes_max = self.host.chunk_bytes_max();
         let reading = async move {
             for at in (0..self.bytes).step_by(chunk_bytes_max) {
                 let left = usize::try_from(self.bytes - at).unwrap_or(chunk_bytes_max);
-                let chunk = self.shop.read_spool(at, left.min(chunk_bytes_max)).await?;
+                let chunk = self.host.read_spool(at, left.min(chunk_bytes_max)).await?;
                 let made = ChunkedSegment { start_us: 0, duration_us: 0, chunks: vec![chunk], memory: None };
                 if sender.send(made).await.is_err() {
                     // the writer has failed, and reports that itself
@@ -374,7 +374,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
         let original = Track::new(ORIGINAL_TRACK, TrackKind::Original, container);
         let writing = self.writer.write(original, segments, |_, bytes| {
-            self.shop.on_event(UploadEvent::Progress(bytes));
+            self.host.on_event(UploadEvent::Progress(bytes));
         });
         let ((), track) = try_join(reading, writing).await?;
         if track.sha256 != self.sha256 {
@@ -397,9 +397,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 let reached = |until_us: u64| {
                     reached_ms[at].fetch_max(until_us / 1_000, Relaxed);
                     let sum: u64 = reached_ms.iter().map(|reached| reached.load(Relaxed)).sum();
-                    self.shop.on_event(UploadEvent::Progress(sum / reached_ms.len().max(1) as u64));
+                    self.host.on_event(UploadEvent::Progress(sum / reached_ms.len().max(1) as u64));
                 };
-                let made = self.writer.make_track(track.clone(), self.bytes, self.trials, reached).await;
+                let made = self.writer.make_track(track.clone(), self.bytes, self.history, reached).await;
                 (track, made)
             }
         };
@@ -416,7 +416,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 }
                 Err(TrackError::HiddenStart) => lost.push((planned, "an edit list hides its first frames".to_owned())),
             }
-            self.shop.on_event(UploadEvent::TrackFinished);
+            self.host.on_event(UploadEvent::TrackFinished);
         }
         self.commit_or_reject(plan, tracks, &lost).await
     }
@@ -432,7 +432,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let main = if is_film { TrackKind::Video } else { TrackKind::Audio };
         let mut source = plan.source;
         for (track, why) in lost {
-            self.shop.on_event(UploadEvent::TrackSkipped { track: &track.track.name, why });
+            self.host.on_event(UploadEvent::TrackSkipped { track: &track.track.name, why });
             if let Some(stream) = source.streams.get_mut(track.stream) {
                 let note = format!("kept in the original only: {why}");
                 stream.note = Some(note.chars().take(REASON_CHARS_MAX / 2).collect());
@@ -479,13 +479,13 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     async fn propose(&self, command: Command) -> Result<Response, AttemptError> {
-        let refused = match self.shop.node().propose(command).await?.into_result() {
+        let refused = match self.host.node().propose(command).await?.into_result() {
             Ok(response) => return Ok(response),
             Err(refused) => Failure::from(refused),
         };
         // a retry does not help against a rule of the log
         if refused.code == ErrorCode::Invalid {
-            self.shop.on_event(UploadEvent::CommandRefused(&refused));
+            self.host.on_event(UploadEvent::CommandRefused(&refused));
         }
         Err(refused.into())
     }

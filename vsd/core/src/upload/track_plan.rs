@@ -206,10 +206,10 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     for stream in probe.streams.iter().take(STREAMS_MAX) {
         let mut seen = stream.describe();
         match stream.classify() {
-            Ok((kind, means)) if tracks.len() < MEDIA_TRACKS_MAX => {
+            Ok((kind, mode)) if tracks.len() < MEDIA_TRACKS_MAX => {
                 let number = tracks.iter().filter(|track| track.track.kind == kind).count();
-                let plan = stream.track_plan(kind, means, number);
-                if means == ConversionMode::Transcode {
+                let plan = stream.track_plan(kind, mode, number);
+                if mode == ConversionMode::Transcode {
                     seen.note = Some(format!("transcoded to {}", plan.track.codec));
                 }
                 tracks.push(plan);
@@ -236,7 +236,7 @@ impl Stream {
     /// What the stream becomes, or why it is ignored.
     fn classify(&self) -> Result<(TrackKind, ConversionMode), &'static str> {
         let codec = self.codec_name.as_str();
-        let means =
+        let mode =
             |copied: &[&str]| if copied.contains(&codec) { ConversionMode::Copy } else { ConversionMode::Transcode };
         match self.codec_type.as_str() {
             "video" if self.disposition.attached_pic != 0 => Err("cover art, not video"),
@@ -244,12 +244,12 @@ impl Stream {
                 Err("unknown frame size or pixel format")
             }
             "video" if self.width.max(self.height) > FRAME_SIDE_MAX => Err("the picture is too large"),
-            "video" => Ok((TrackKind::Video, means(VIDEO_COPIED))),
+            "video" => Ok((TrackKind::Video, mode(VIDEO_COPIED))),
             "audio" if codec.is_empty() || self.channels == 0 || self.sample_rate() == 0 => {
                 Err("unknown codec, channel count or sample rate")
             }
             "audio" if self.channels > CHANNELS_MAX => Err("too many channels"),
-            "audio" => Ok((TrackKind::Audio, means(AUDIO_COPIED))),
+            "audio" => Ok((TrackKind::Audio, mode(AUDIO_COPIED))),
             "subtitle" if SUBTITLES_TEXT.contains(&codec) => Ok((TrackKind::Subtitle, ConversionMode::Transcode)),
             "subtitle" => Err("bitmap subtitles"),
             _ => Err("not a video, audio or subtitle stream"),
@@ -277,7 +277,7 @@ impl Stream {
         }
     }
 
-    fn track_plan(&self, kind: TrackKind, means: ConversionMode, number: usize) -> TrackPlan {
+    fn track_plan(&self, kind: TrackKind, mode: ConversionMode, number: usize) -> TrackPlan {
         let letter = match kind {
             TrackKind::Video => 'v',
             TrackKind::Audio => 'a',
@@ -292,8 +292,8 @@ impl Stream {
             channels: self.channels,
             ..Track::new(format!("{letter}{number}"), kind, &self.codec_name)
         };
-        let plan = TrackPlan { stream: self.index, mode: means, track, codec: self.codec_name.clone() };
-        match (kind, means) {
+        let plan = TrackPlan { stream: self.index, mode, track, codec: self.codec_name.clone() };
+        match (kind, mode) {
             (TrackKind::Subtitle, _) => {
                 let mut plan = plan;
                 plan.track.transcoded_from = Some(self.codec_name.clone()).filter(|codec| codec != "webvtt");

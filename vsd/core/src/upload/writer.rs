@@ -250,9 +250,8 @@ impl<W: UploadHost> TrackWriter<'_, W> {
         once: &WriteDedup,
     ) -> (u64, usize, Result<StoredGroup, Failure>) {
         let (no, part, chunks) = (gathered.no, gathered.part, gathered.data.len());
-        let (shell, asset, scheme) = (self.host.node(), self.asset, self.scheme);
-        let Some((mut group, members)) = shell.run_blocking(move || gathered.encode(asset, &track, scheme)).await
-        else {
+        let (node, asset, scheme) = (self.host.node(), self.asset, self.scheme);
+        let Some((mut group, members)) = node.run_blocking(move || gathered.encode(asset, &track, scheme)).await else {
             return (no, chunks, Err(encoding_failed()));
         };
         let stored = once.write_once(part, group.key, async || self.store(&group, &members).await).await;
@@ -265,9 +264,9 @@ impl<W: UploadHost> TrackWriter<'_, W> {
     }
 
     async fn store(&self, group: &ChunkGroup, members: &[Bytes]) -> Result<Vec<MisplacedReplica>, Failure> {
-        let shell = self.host.node();
-        with_retries(shell, || async {
-            let ended = store_group(shell, self.asset, group, members, &self.layout).await;
+        let node = self.host.node();
+        with_retries(node, || async {
+            let ended = store_group(node, self.asset, group, members, &self.layout).await;
             self.host.on_event(UploadEvent::GroupAttempted(ended.as_ref().err()));
             ended
         })
@@ -282,9 +281,9 @@ impl<W: UploadHost> TrackWriter<'_, W> {
     async fn commit(&self, track: &str, part: EncodedPart) -> Result<(), Failure> {
         self.committed.lock().unwrap_or_else(PoisonError::into_inner).insert(track.to_owned());
         let put = Command::PartPut { asset: self.asset, version: self.version, ballot: self.ballot, part: part.bytes };
-        let shell = self.host.node();
-        with_retries(shell, || async {
-            shell.propose(put.clone()).await?.into_result()?;
+        let node = self.host.node();
+        with_retries(node, || async {
+            node.propose(put.clone()).await?.into_result()?;
             Ok(())
         })
         .await

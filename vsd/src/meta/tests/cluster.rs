@@ -4,6 +4,10 @@ use tokio::{net::TcpListener, task::JoinHandle};
 use vs_wire::v1::JoinRequest;
 
 use super::*;
+use crate::raft::{
+    peers::{PeerError, call_addr},
+    types::MetaError,
+};
 
 /// A node that can be stopped and started again.
 pub(crate) struct Member {

@@ -9,7 +9,13 @@ use super::{
     cluster::{Member, assert_replicas_equal, propose_with_retry, start_three, wait_until},
     *,
 };
-use crate::raft::offline::{activate_incarnation, prepare_incarnation, raise_term};
+use crate::raft::{
+    offline::{
+        LoadedSnapshot, activate_incarnation, force_new_cluster, load_snapshot, prepare_incarnation, raise_term,
+        read_incarnation, save_snapshot, summarize_offline, verify_snapshot,
+    },
+    peers::{PeerError, call_addr},
+};
 
 const FIRST_ID: u64 = 1 << 48;
 
@@ -17,10 +23,10 @@ fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("made");
     for entry in fs::read_dir(from).expect("there") {
         let path = entry.expect("readable").path();
-        let copy = to.join(path.file_name().expect("named"));
+        let target = to.join(path.file_name().expect("named"));
         match path.is_dir() {
-            true => copy(&path, &copy),
-            false => drop(fs::copy(&path, &copy).expect("copied")),
+            true => copy(&path, &target),
+            false => drop(fs::copy(&path, &target).expect("copied")),
         }
     }
 }

@@ -1,7 +1,9 @@
 //! What is acknowledged is there after a restart, whatever was snapshotted and purged in between.
 
+use openraft::ServerState;
+
 use super::*;
-use crate::raft::propose;
+use crate::raft::{generation::StateRead, propose, types::MetaError};
 
 async fn has(meta: &Meta, n: u64) -> bool {
     meta.read().await.expect("leads").view().upload(upload_id(n)).expect("readable").is_some()

@@ -1,6 +1,6 @@
 //! openraft's own conformance suite on our stores, and damage that they must notice.
 
-use std::fs;
+use std::{fs, path::PathBuf};
 
 use openraft::{
     CommittedLeaderId, Entry, EntryPayload, LogId, RaftSnapshotBuilder,
@@ -9,7 +9,12 @@ use openraft::{
 };
 
 use super::*;
-use crate::raft::types::{self, StorageError};
+use crate::raft::{
+    generation::StateRead,
+    log::RaftLog,
+    state::StateStore,
+    types::{self, StorageError},
+};
 
 struct Builder;
 

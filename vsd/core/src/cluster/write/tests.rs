@@ -139,7 +139,7 @@ impl WriteSimulation {
     fn check_stored(&self, displaced: &[MisplacedReplica]) -> Result<(), TestCaseError> {
         let group = self.writing.group();
         let places = self.layout.nodes_for(&group.key, group.width);
-        let (mut holders, mut owed) = (Vec::new(), false);
+        let (mut holders, mut is_missing) = (Vec::new(), false);
         for (at, place) in places.iter().enumerate() {
             let member = group.member_at(at);
             let entries: Vec<_> = displaced.iter().filter(|entry| entry.location == *place).collect();
@@ -147,7 +147,7 @@ impl WriteSimulation {
             let holder = entries.first().map_or(Some(*place), |entry| entry.handoff);
             prop_assert!(entries.iter().all(|entry| entry.chunk == group.members[member].hash));
             prop_assert!(holder.is_none_or(|holder| self.holds(holder, member)));
-            owed |= holder.is_none();
+            is_missing |= holder.is_none();
             let somewhere = self.held.keys().any(|node| self.holds(*node, member));
             prop_assert!(holder.is_some() || !somewhere || !group.is_stripe(), "owed but durable");
             holders.extend(holder);
@@ -158,7 +158,7 @@ impl WriteSimulation {
         prop_assert!(holders.len() >= group.write_quorum(self.layout.width()));
         let waited = self.now - self.stored.expect("it is stored");
         prop_assert!(waited <= STRAGGLER_MAX);
-        for node in self.others().filter(|_| owed && waited < STRAGGLER_MAX) {
+        for node in self.others().filter(|_| is_missing && waited < STRAGGLER_MAX) {
             let asked = self.puts.iter().any(|put| put.node == node);
             prop_assert!(asked || self.node(node).known(self.now) != NodeState::Up, "{node} could have stood in");
         }
@@ -175,8 +175,8 @@ impl WriteSimulation {
         prop_assert!(able.count() < shortfall.quorum);
         prop_assert_eq!(shortfall.quorum, group.write_quorum(self.layout.width()));
         prop_assert!(shortfall.stored < shortfall.quorum);
-        let lacked: Vec<_> = shortfall.missing.iter().map(|(node, _)| *node).collect();
-        prop_assert!(places.iter().all(|place| self.held.contains_key(place) != lacked.contains(place)));
+        let missing: Vec<_> = shortfall.missing.iter().map(|(node, _)| *node).collect();
+        prop_assert!(places.iter().all(|place| self.held.contains_key(place) != missing.contains(place)));
         Ok(())
     }
 
@@ -232,10 +232,10 @@ proptest! {
         group in group(), nodes in vec((node(), wish()), 1..9),
     ) {
         let (nodes, wishes): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
-        let mut world = WriteSimulation::new(group, nodes, &wishes);
-        match world.run()? {
-            WriteStep::Stored { displaced } => world.check_stored(&displaced)?,
-            WriteStep::Failed(shortfall) => world.check_failed(&shortfall)?,
+        let mut sim = WriteSimulation::new(group, nodes, &wishes);
+        match sim.run()? {
+            WriteStep::Stored { displaced } => sim.check_stored(&displaced)?,
+            WriteStep::Failed(shortfall) => sim.check_failed(&shortfall)?,
             WriteStep::Wait { .. } => prop_assert!(false, "it had ended"),
         }
     }
@@ -245,9 +245,9 @@ proptest! {
         let known = NodeState::Up;
         let good = |takes: Duration| Node { takes, answer: Some(PutOutcome::Durable), known, later: (takes, known) };
         let wishes = vec![DesiredState::In; takes.len()];
-        let mut world = WriteSimulation::new(group, takes.into_iter().map(good).collect(), &wishes);
-        prop_assert_eq!(world.run()?, WriteStep::Stored { displaced: vec![] });
-        prop_assert_eq!(world.puts.len(), world.writing.group().width);
+        let mut sim = WriteSimulation::new(group, takes.into_iter().map(good).collect(), &wishes);
+        prop_assert_eq!(sim.run()?, WriteStep::Stored { displaced: vec![] });
+        prop_assert_eq!(sim.puts.len(), sim.writing.group().width);
     }
 }
 
@@ -281,14 +281,14 @@ fn late_answer_replaces_the_handoff() {
     }
     writing.on_answer(NodeId(4), PutOutcome::Full, at(20));
     let WriteStep::Wait { puts, .. } = writing.next(at(20), up) else { panic!("no stand-in") };
-    let [MemberPut { node: stand_in, member: 3 }] = puts[..] else { panic!("{puts:?}") };
-    writing.on_answer(stand_in, PutOutcome::Durable, at(30));
+    let [MemberPut { node: handoff, member: 3 }] = puts[..] else { panic!("{puts:?}") };
+    writing.on_answer(handoff, PutOutcome::Durable, at(30));
     let WriteStep::Wait { puts, until } = writing.next(at(30), up) else { panic!("nobody waits") };
     assert_eq!((puts.len(), until), (0, at(30) + HANDOFF_DELAY));
     let WriteStep::Wait { puts, .. } = writing.next(until, up) else { panic!("no stand-in") };
     assert_eq!((puts.len(), puts[0].member), (1, 4));
     writing.on_answer(NodeId(5), PutOutcome::Durable, until);
-    let displaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(stand_in) }];
+    let displaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(handoff) }];
     assert_eq!(writing.next(until, up), WriteStep::Stored { displaced });
 }
 
@@ -330,8 +330,8 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
                 asked.extend(nodes);
             }
             WriteStep::Stored { displaced } => {
-                let stand_ins: BTreeSet<_> = displaced.iter().filter_map(|row| row.handoff).collect();
-                assert_eq!(stand_ins, [NodeId(4), NodeId(5)].into());
+                let handoffs: BTreeSet<_> = displaced.iter().filter_map(|row| row.handoff).collect();
+                assert_eq!(handoffs, [NodeId(4), NodeId(5)].into());
                 break;
             }
             WriteStep::Failed(shortfall) => panic!("{shortfall:?}"),

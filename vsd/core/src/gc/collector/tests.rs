@@ -257,19 +257,19 @@ proptest! {
 
     #[test]
     fn needed_or_acknowledged_copies_are_never_deleted(ops in prop::collection::vec(op(), 1..120)) {
-        let mut world = World::new();
+        let mut sim = World::new();
         for op in &ops {
-            world.run(op);
-            world.check();
+            sim.run(op);
+            sim.check();
         }
         // what is not needed for good is deleted, unless a sender knew more
         for _ in 0..200 {
-            world.run(&Op::Write);
-            world.run(&Op::Sweep { behind: 0 });
-            world.run(&Op::Pass);
+            sim.run(&Op::Write);
+            sim.run(&Op::Sweep { behind: 0 });
+            sim.run(&Op::Pass);
         }
-        world.check();
-        let left: Vec<_> = world.held.iter().filter(|key| !world.at(world.newest(), key)).collect();
+        sim.check();
+        let left: Vec<_> = sim.held.iter().filter(|key| !sim.at(sim.newest(), key)).collect();
         prop_assert!(left.is_empty(), "{left:?} stayed");
     }
 }

@@ -28,7 +28,7 @@ struct History {
     coded: bool,
     /// Chunks of the original in parts, by content.
     parts: Vec<Vec<u8>>,
-    stand_ins: bool,
+    handoffs: bool,
     /// How many layouts before the current one it is placed by in the end, if it moved.
     placed: Option<usize>,
     recoded: Option<usize>,
@@ -40,22 +40,22 @@ fn history() -> impl Strategy<Value = History> {
     let back = || proptest::option::of(0usize..3);
     let layouts = prop::collection::vec(nodes, 2..5);
     (layouts, 1usize..3, any::<bool>(), parts, any::<bool>(), back(), back()).prop_map(
-        |(layouts, before, coded, parts, stand_ins, placed, recoded)| History {
+        |(layouts, before, coded, parts, handoffs, placed, recoded)| History {
             layouts_before: before.min(layouts.len()),
             layouts,
             coded,
             parts,
-            stand_ins,
+            handoffs,
             placed,
             recoded,
         },
     )
 }
 
-fn set_layout(world: &mut TestMeta, ids: &[u64]) {
+fn set_layout(sim: &mut TestMeta, ids: &[u64]) {
     let ids: Vec<_> = ids.iter().copied().map(NodeId).collect();
-    let epoch = world.view().current_epoch().expect("readable").expect("bootstrapped").next();
-    assert_eq!(world.run(Command::LayoutSet { layout: rotated_layout(epoch, &ids) }), Response::Done);
+    let epoch = sim.view().current_epoch().expect("readable").expect("bootstrapped").next();
+    assert_eq!(sim.run(Command::LayoutSet { layout: rotated_layout(epoch, &ids) }), Response::Done);
 }
 
 /// Records the first member of each group on a handoff node, if there is one.
@@ -64,67 +64,67 @@ fn with_stand_ins(mut part: Part, asset: &AssetRecord, layout: &Layout) -> Part 
     for group in part.groups(asset.id, asset.scheme) {
         let places: Vec<_> = group.replica_locations(layout).collect();
         let mut nodes = layout.nodes.iter().map(|node| node.id);
-        let stand_in = nodes.find(|id| places.iter().all(|(node, _)| node != id));
-        displaced.push(MisplacedReplica { chunk: places[0].1.hash, location: places[0].0, handoff: stand_in });
+        let handoff = nodes.find(|id| places.iter().all(|(node, _)| node != id));
+        displaced.push(MisplacedReplica { chunk: places[0].1.hash, location: places[0].0, handoff });
     }
     part.misplaced = displaced;
     part
 }
 
 /// Runs a history and returns the asset.
-fn live(world: &mut TestMeta, history: &History) -> AssetId {
+fn live(sim: &mut TestMeta, history: &History) -> AssetId {
     for key in 2..=NODES {
-        world.run(join(u8::try_from(key).expect("small")));
+        sim.run(join(u8::try_from(key).expect("small")));
     }
     let (before, after) = history.layouts.split_at(history.layouts_before);
-    before.iter().for_each(|nodes| set_layout(world, nodes));
+    before.iter().for_each(|nodes| set_layout(sim, nodes));
     let redundancy = if history.coded { Redundancy::Erasure } else { Redundancy::Replicate(3) };
-    let id = world.open(UploadBegin { redundancy, ..begin(1) });
-    let asset = world.asset(id);
-    let layout = world.view().layout(asset.placement_epoch).expect("readable").expect("kept");
+    let id = sim.open(UploadBegin { redundancy, ..begin(1) });
+    let asset = sim.asset(id);
+    let layout = sim.view().layout(asset.placement_epoch).expect("readable").expect("kept");
     let mut stripes = 0;
     let mut parts = Vec::new();
     for (no, contents) in (0..).zip(&history.parts) {
         let chunks = contents.iter().map(|n| ChunkRef { hash: Hash::of(&[*n]), bytes: 1 }).collect();
         let part = coded(part_of(ORIGINAL_TRACK, no, chunks), asset.scheme, stripes);
         stripes += part.parity.len() as u64;
-        parts.push(if history.stand_ins { with_stand_ins(part, &asset, &layout) } else { part });
+        parts.push(if history.handoffs { with_stand_ins(part, &asset, &layout) } else { part });
     }
     let track = track_of(ORIGINAL_TRACK, Ballot(1), &parts, 1);
     let (upload, ballot, sha256) = (upload_id(1), Ballot(1), content_hash(1));
-    world.run(Command::UploadReceived { upload, ballot, sha256, bytes: track.bytes });
+    sim.run(Command::UploadReceived { upload, ballot, sha256, bytes: track.bytes });
     for part in &parts {
-        let answer = world.run(put(id, ballot, part));
+        let answer = sim.run(put(id, ballot, part));
         assert!(matches!(answer, Response::Part { .. }), "{answer:?}");
     }
     let source = SourceInfo::default();
     let stored = Command::OriginalStored { upload, ballot, source: source.clone(), track: Box::new(track) };
-    assert!(matches!(world.run(stored), Response::Listed { .. }));
+    assert!(matches!(sim.run(stored), Response::Listed { .. }));
     let failure = Some("no tracks".to_owned());
-    world.run(Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure });
-    after.iter().for_each(|nodes| set_layout(world, nodes));
-    let epoch = |world: &TestMeta, back: usize| {
-        let current = world.view().current_epoch().expect("readable").expect("bootstrapped");
+    sim.run(Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure });
+    after.iter().for_each(|nodes| set_layout(sim, nodes));
+    let epoch = |sim: &TestMeta, back: usize| {
+        let current = sim.view().current_epoch().expect("readable").expect("bootstrapped");
         Epoch(current.0.saturating_sub(back as u64))
     };
     if let Some(back) = history.placed {
-        let epoch = epoch(world, back);
-        world.run(Command::AssetPlaced { asset: id, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) });
+        let epoch = epoch(sim, back);
+        sim.run(Command::AssetPlaced { asset: id, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) });
     }
     if let Some(back) = history.recoded {
         let scheme = if history.coded { Scheme::Replicate(2) } else { Scheme::ERASURE_CODED };
-        let epoch = epoch(world, back);
+        let epoch = epoch(sim, back);
         if let Response::Pending { version, .. } =
-            world.run(Command::VersionBegin { asset: id, scheme, epoch, term: LeaderTerm::new(0, NodeId(0)) })
+            sim.run(Command::VersionBegin { asset: id, scheme, epoch, term: LeaderTerm::new(0, NodeId(0)) })
         {
-            let (parts, tracks) = rewritten(world.view(), &world.asset(id), scheme);
+            let (parts, tracks) = rewritten(sim.view(), &sim.asset(id), scheme);
             for part in parts {
-                world.run(Command::PartPut { asset: id, version, ballot, part: part.encode().0 });
+                sim.run(Command::PartPut { asset: id, version, ballot, part: part.encode().0 });
             }
-            let keeper = NodeRetention::new(world.view(), NodeId(1)).expect("readable");
+            let keeper = NodeRetention::new(sim.view(), NodeId(1)).expect("readable");
             assert_eq!(keeper.desired_chunks(id), Ok(DesiredChunks::All), "nothing goes while it is written");
             let commit = Command::VersionCommit { asset: id, version, tracks, term: LeaderTerm::new(0, NodeId(0)) };
-            assert_eq!(world.run(commit), Response::Done);
+            assert_eq!(sim.run(commit), Response::Done);
         }
     }
     id
@@ -136,7 +136,7 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
     let layouts =
         (asset.placement_epoch.0..=current.0).map(|epoch| view.layout(Epoch(epoch)).expect("readable").expect("kept"));
     let layouts: Vec<_> = layouts.collect();
-    let mut wanted = view
+    let mut needed = view
         .misplaced_replicas(asset.id, None, 1_000)
         .expect("readable")
         .iter()
@@ -145,7 +145,7 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
         let part = part.expect("a live asset has its parts");
         let data: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).map(|chunk| chunk.hash).collect();
         for layout in &layouts {
-            wanted |= match asset.scheme {
+            needed |= match asset.scheme {
                 Scheme::Replicate(copies) => {
                     data.contains(chunk) && layout.nodes_for(chunk, copies.into()).contains(&node)
                 }
@@ -158,7 +158,7 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
             };
         }
     }
-    wanted
+    needed
 }
 
 fn all_chunks(view: View<'_>, asset: &AssetRecord) -> BTreeSet<ChunkHash> {
@@ -173,9 +173,9 @@ proptest! {
 
     #[test]
     fn desired_chunks_match_the_reference_rule(history in history()) {
-        let mut world = TestMeta::new();
-        let id = live(&mut world, &history);
-        let (view, asset) = (world.view(), world.asset(id));
+        let mut sim = TestMeta::new();
+        let id = live(&mut sim, &history);
+        let (view, asset) = (sim.view(), sim.asset(id));
         let chunks = all_chunks(view, &asset);
         for node in (1..=NODES).map(NodeId) {
             let named = chunks.iter().copied().filter(|chunk| is_wanted(view, &asset, node, chunk)).collect();
@@ -186,48 +186,48 @@ proptest! {
 
 #[test]
 fn open_assets_are_kept_and_dead_ones_are_not() {
-    let mut world = TestMeta::new();
+    let mut sim = TestMeta::new();
     let wants =
-        |world: &TestMeta, asset| NodeRetention::new(world.view(), NodeId(1)).expect("readable").desired_chunks(asset);
-    let asset = world.open(begin(1));
-    assert_eq!(wants(&world, asset), Ok(DesiredChunks::All), "open");
-    world.store_original(1, asset, Ballot(1), 1);
-    assert_eq!(wants(&world, asset), Ok(DesiredChunks::All), "processing");
-    world.commit(1, asset, Ballot(1), 1);
-    assert_eq!(wants(&world, asset), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
-    let elsewhere = NodeRetention::new(world.view(), NodeId(2)).expect("readable");
+        |sim: &TestMeta, asset| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
+    let asset = sim.open(begin(1));
+    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::All), "open");
+    sim.store_original(1, asset, Ballot(1), 1);
+    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::All), "processing");
+    sim.commit(1, asset, Ballot(1), 1);
+    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    let elsewhere = NodeRetention::new(sim.view(), NodeId(2)).expect("readable");
     assert_eq!(elsewhere.desired_chunks(asset), Ok(DesiredChunks::Only(BTreeSet::new())));
-    assert_eq!(wants(&world, asset.next()), Ok(DesiredChunks::Unallocated));
-    world.run(Command::VideoPurge { video: video_id(1) });
-    assert_eq!(wants(&world, asset), Ok(DesiredChunks::Nothing));
-    world.housekeep(9);
-    assert_eq!(wants(&world, asset), Ok(DesiredChunks::Nothing), "for ever");
+    assert_eq!(wants(&sim, asset.next()), Ok(DesiredChunks::Unallocated));
+    sim.run(Command::VideoPurge { video: video_id(1) });
+    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Nothing));
+    sim.housekeep(9);
+    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Nothing), "for ever");
 }
 
 #[test]
 fn after_lost_log_entries_everything_is_kept_until_placed_again() {
-    let mut world = TestMeta::new();
-    let asset = world.upload(1, 1);
-    let mut txn = Txn::new(&world.tables);
+    let mut sim = TestMeta::new();
+    let asset = sim.upload(1, 1);
+    let mut txn = Txn::new(&sim.tables);
     begin_incarnation(&mut txn, 1).expect("bootstrapped");
     let writes = txn.into_writes();
-    world.tables.write(writes);
-    let wants = |world: &TestMeta| NodeRetention::new(world.view(), NodeId(1)).expect("readable").desired_chunks(asset);
-    assert_eq!(wants(&world), Ok(DesiredChunks::All));
-    let epoch = world.view().current_epoch().expect("readable").expect("bootstrapped");
+    sim.tables.write(writes);
+    let wants = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
+    assert_eq!(wants(&sim), Ok(DesiredChunks::All));
+    let epoch = sim.view().current_epoch().expect("readable").expect("bootstrapped");
     assert_eq!(
-        world.run(Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) }),
+        sim.run(Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) }),
         Response::Done
     );
-    assert_eq!(wants(&world), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    assert_eq!(wants(&sim), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
 }
 
 #[test]
 fn missing_manifest_part_is_an_error() {
-    let mut world = TestMeta::new();
-    let asset = world.upload(1, 1);
-    let (key, _) = world.tables.iter().find(|(key, _)| key[0] == 0x21).expect("there is one");
+    let mut sim = TestMeta::new();
+    let asset = sim.upload(1, 1);
+    let (key, _) = sim.tables.iter().find(|(key, _)| key[0] == 0x21).expect("there is one");
     let key = key.to_vec();
-    world.tables.write([(key, None)]);
-    assert!(NodeRetention::new(world.view(), NodeId(1)).expect("readable").desired_chunks(asset).is_err());
+    sim.tables.write([(key, None)]);
+    assert!(NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset).is_err());
 }

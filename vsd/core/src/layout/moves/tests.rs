@@ -83,7 +83,7 @@ proptest! {
 
 #[test]
 fn space_check_and_its_message() {
-    let told = |used: u64, room: Option<u64>, incoming: u64, outgoing: u64| {
+    let reported = |used: u64, room: Option<u64>, incoming: u64, outgoing: u64| {
         let amount = |bytes: u64| ChunkTotals { chunks: 1, bytes: bytes << 30 };
         let shift = NodeTransfer { incoming: amount(incoming), outgoing: amount(outgoing) };
         let room_bytes = room.map(|room| room << 30);
@@ -97,7 +97,7 @@ fn space_check_and_its_message() {
             }),
         }
     };
-    let outlook = |used, incoming, outgoing| told(used, None, incoming, outgoing);
+    let outlook = |used, incoming, outgoing| reported(used, None, incoming, outgoing);
     for (used, incoming, outgoing, room) in [
         (90, 5, 0, SpaceCheck::Fits),
         (90, 6, 0, SpaceCheck::TooFull),
@@ -116,12 +116,12 @@ fn space_check_and_its_message() {
         (67, 0, 0, 9, SpaceCheck::Fits),
         (96, 3, 3, 0, SpaceCheck::Fits),
     ] {
-        let outlook = told(used, Some(left), incoming, outgoing);
+        let outlook = reported(used, Some(left), incoming, outgoing);
         assert_eq!(outlook.check_space(), room, "{used} and at most {left} more + {incoming} - {outgoing}");
     }
     let says = |used, incoming, outgoing| outlook(used, incoming, outgoing).to_string();
     assert_eq!(says(90, 6, 0), "n3 would be 96 % full: 96.0 GiB of 100.0 GiB (limit 95 %)");
-    assert_eq!(told(85, Some(5), 6, 0).to_string(), "n3 would be 91 % full: 91.0 GiB of 100.0 GiB (limit 90 %)");
+    assert_eq!(reported(85, Some(5), 6, 0).to_string(), "n3 would be 91 % full: 91.0 GiB of 100.0 GiB (limit 90 %)");
     assert_eq!(says(90, 6, 1), "n3 has room for 6.0 GiB only as the 1.0 GiB that leave it are dropped there");
     assert_eq!(NodeForecast { usage: None, ..outlook(0, 1, 0) }.check_space(), SpaceCheck::Unknown);
     let shift = LayoutDiff { nodes: [(NodeId(3), outlook(0, 1, 0).shift)].into() };

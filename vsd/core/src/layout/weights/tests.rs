@@ -33,16 +33,16 @@ fn only(width: usize) -> BTreeMap<usize, u64> {
     BTreeMap::from([(width, GIB)])
 }
 
-fn weigh(now: &[LayoutNode], wanted: &[LayoutNode], disks: &[(u64, u64)], settled: bool) -> Vec<u32> {
+fn weigh(now: &[LayoutNode], desired: &[LayoutNode], disks: &[(u64, u64)], settled: bool) -> Vec<u32> {
     let usage = usage(disks);
     let next = weights_by_fullness(
         &layout(now),
-        wanted,
+        desired,
         &ClusterDisks { usage: &usage, is_settled: settled, widths: &only(1) },
     );
     assert_eq!(
         next.iter().map(|node| node.id).collect::<Vec<_>>(),
-        wanted.iter().map(|node| node.id).collect::<Vec<_>>()
+        desired.iter().map(|node| node.id).collect::<Vec<_>>()
     );
     next.into_iter().map(|node| node.weight_milli).collect()
 }
@@ -80,8 +80,8 @@ fn only_an_overfull_node_is_lowered_and_only_when_idle() {
 #[test]
 fn weights_rise_with_free_space_and_follow_operators_down() {
     let now = [node(1, 500), node(2, 1_000), node(3, 1_000)];
-    let wanted = equal(3);
-    let first = |fill, settled| weigh(&now, &wanted, &[(fill, 100), (60, 100), (60, 100)], settled)[0];
+    let desired = equal(3);
+    let first = |fill, settled| weigh(&now, &desired, &[(fill, 100), (60, 100), (60, 100)], settled)[0];
     assert_eq!(first(39, false), 1_000, "twice as much would still fit");
     assert_eq!(first(41, false), 500, "it would not, and bytes are moving");
     assert_eq!(first(41, true), 1_000, "the others' parts shrink by it, so that it fits");

@@ -32,15 +32,15 @@ const CHUNKS: usize = 900;
 struct TestDirectory {
     engine: Mutex<Engine<SimDisk>>,
     reader: EngineReader<SimDisk>,
-    books: Mutex<MaintenanceState>,
+    state: Mutex<MaintenanceState>,
     now_ms: AtomicU64,
     /// Given during the first search for garbage.
-    order: Mutex<Option<(MaintenanceAction, Option<u8>)>>,
+    action: Mutex<Option<(MaintenanceAction, Option<u8>)>>,
 }
 
 impl TestDirectory {
     /// A directory in which one of every `every` chunks was deleted.
-    fn with_garbage(every: usize, order: (MaintenanceAction, Option<u8>)) -> Self {
+    fn with_garbage(every: usize, action: (MaintenanceAction, Option<u8>)) -> Self {
         let config = EngineConfig {
             superblock_bytes_max: 1 << 20,
             reserve_bytes: 64 << 10,
@@ -58,21 +58,21 @@ impl TestDirectory {
         for ops in [puts.into_iter().map(WriteOp::from).collect(), deletes] {
             assert!(engine.write_group(&ops).iter().all(Result::is_ok));
         }
-        let terms = MaintenanceConfig {
+        let config = MaintenanceConfig {
             scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
             compact: CompactionConfig { garbage_percent: 25 },
             compact_bytes_per_s: 1 << 30,
             burst_bytes: BURST_BYTES,
             batch_bytes: COMPACTION_BATCH_BYTES,
         };
-        let mut books = MaintenanceState::restore(terms, None, Vec::new(), 0);
-        books.apply_compaction_action(MaintenanceAction::Start, None, Duration::ZERO, 0);
+        let mut state = MaintenanceState::restore(config, None, Vec::new(), 0);
+        state.apply_compaction_action(MaintenanceAction::Start, None, Duration::ZERO, 0);
         Self {
             reader: engine.reader(),
             engine: Mutex::new(engine),
-            books: Mutex::new(books),
+            state: Mutex::new(state),
             now_ms: AtomicU64::new(0),
-            order: Mutex::new(Some(order)),
+            action: Mutex::new(Some(action)),
         }
     }
 
@@ -93,7 +93,7 @@ impl MaintenanceHost for TestDirectory {
     }
 
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
-        with(&mut self.books.lock().expect("no panic before"))
+        with(&mut self.state.lock().expect("no panic before"))
     }
 
     fn reader(&self) -> &EngineReader<SimDisk> {
@@ -104,14 +104,19 @@ impl MaintenanceHost for TestDirectory {
         (self.reader.stats_with_space(None), false)
     }
 
-    async fn read_chunks<T: Send>(&self, ask: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
-        ask(&self.reader)
+    async fn read_chunks<T: Send>(&self, read: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+        read(&self.reader)
     }
 
-    async fn scan_superblocks<T: Send>(&self, look: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
-        let found = look(&self.reader);
-        if let Some((order, percent)) = self.order.lock().expect("no panic before").take() {
-            assert!(self.with_state(|books| books.apply_compaction_action(order, percent, self.now(), self.wall_ms())));
+    async fn scan_superblocks<T: Send>(&self, scan: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+        let found = scan(&self.reader);
+        if let Some((action, percent)) = self.action.lock().expect("no panic before").take() {
+            assert!(self.with_state(|state| state.apply_compaction_action(
+                action,
+                percent,
+                self.now(),
+                self.wall_ms()
+            )));
         }
         found
     }
@@ -139,12 +144,12 @@ impl MaintenanceHost for TestDirectory {
 
 #[test]
 fn action_during_a_superblock_scan_takes_effect() {
-    let ward = TestDirectory::with_garbage(10, (MaintenanceAction::Start, Some(5)));
-    block_on(run_maintenance(&ward));
-    assert!(ward.retired() > 0, "a tenth is worth it to whoever asked for a twentieth");
+    let host = TestDirectory::with_garbage(10, (MaintenanceAction::Start, Some(5)));
+    block_on(run_maintenance(&host));
+    assert!(host.retired() > 0, "a tenth is worth it to whoever asked for a twentieth");
 
-    let ward = TestDirectory::with_garbage(2, (MaintenanceAction::Stop, None));
-    block_on(run_maintenance(&ward));
-    let status = ward.with_state(|books| books.compact_status(ward.now()));
-    assert_eq!((ward.retired(), status.state, status.superblock), (0, RunState::Stopped, None));
+    let host = TestDirectory::with_garbage(2, (MaintenanceAction::Stop, None));
+    block_on(run_maintenance(&host));
+    let status = host.with_state(|state| state.compact_status(host.now()));
+    assert_eq!((host.retired(), status.state, status.superblock), (0, RunState::Stopped, None));
 }

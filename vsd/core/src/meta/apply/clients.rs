@@ -36,7 +36,7 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Client { seq: 0 })
     }
 
-    /// It is remembered as closed until it comes of age: what was sent in it may still be on its way, and be sent again.
+    /// The closed session is remembered until it expires, because its commands may still arrive.
     pub(crate) fn client_close(&mut self, client: ClientId) -> ApplyResult {
         if self.txn.load::<Clients>(&client)?.is_some_and(|session| !session.is_closed()) {
             if counters::peek_next(self.txn, Counter::ClosedClients)? > CLOSED_CLIENTS_MAX {
@@ -51,7 +51,7 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-/// Remembers what a client was answered, unless the command closed its session.
+/// Stores the answer to a client, unless the command closed its session.
 pub(crate) fn record_response(
     txn: &mut Txn<'_>,
     client: ClientId,
@@ -59,8 +59,8 @@ pub(crate) fn record_response(
     response: &Response,
 ) -> Result<(), TableError> {
     if txn.load::<Clients>(&client)?.is_some_and(|session| !session.is_closed()) {
-        let touched = View::new(txn).cluster_time()?;
-        txn.put::<Clients>(&client, &ClientRecord { seq, response: Some(response.clone()), last_seen: touched });
+        let last_seen = View::new(txn).cluster_time()?;
+        txn.put::<Clients>(&client, &ClientRecord { seq, response: Some(response.clone()), last_seen });
     }
     Ok(())
 }

@@ -71,7 +71,8 @@ impl ApplyContext<'_, '_> {
         Ok(answer)
     }
 
-    /// Lists a new live asset: under the videos of the damaged asset it replaces, or as a new video. Returns that video.
+    /// Lists a new live asset: under the videos of the damaged asset it replaces, or as a new video. Returns that
+    /// video.
     pub(crate) fn show_or_replace(
         &mut self,
         upload: &UploadRecord,

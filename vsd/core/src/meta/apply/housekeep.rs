@@ -1,4 +1,5 @@
-//! Deletion of assets, and housekeeping: expiry and cleanup in bounded steps, which the leader proposes while any is due.
+//! Deletion of assets, and housekeeping: expiry and cleanup in bounded steps, which the leader proposes while any is
+//! due.
 //!
 //! Each step depends on cluster time and the state alone, so a surplus one does no harm.
 

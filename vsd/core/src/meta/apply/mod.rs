@@ -1,14 +1,14 @@
-//! Applying the log: one entry, all of it or nothing.
+//! The rules: applies one entry of the log, atomically.
 //!
-//! Each command is a function of [`Step`] that checks, changes the transaction and answers. A refusal drops what it had
-//! changed.
+//! Each command is a method of [`ApplyContext`] that checks it, changes the transaction and returns the answer. If it
+//! is rejected, its changes are dropped.
 
 pub(crate) mod clients;
 pub(crate) mod cluster;
-pub(crate) mod displaced;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
+pub(crate) mod misplaced;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
 pub(crate) mod parts;
@@ -59,7 +59,7 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
     Ok(response)
 }
 
-/// Applies the command of an entry, once it is clear that it is to be applied.
+/// Applies the command of an entry that is no retry.
 fn apply_once(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Response, TableError> {
     let now = View::new(txn).cluster_time()?;
     let mut over = Txn::new(txn);

@@ -1,4 +1,5 @@
-//! Desired state of nodes (in, draining, out) and of rebalancing. A change opens or ends the node's jobs in the same step.
+//! Desired state of nodes (in, draining, out) and of rebalancing. A change opens or ends the node's jobs in the same
+//! step.
 
 use vs_core::{
     id::{Epoch, NodeId},
@@ -18,22 +19,22 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn node_set_desired_state(&mut self, id: NodeId, wish: DesiredState) -> ApplyResult {
+    pub(crate) fn node_set_desired_state(&mut self, id: NodeId, desired_state: DesiredState) -> ApplyResult {
         let node = self.require_registered_node(id)?;
         let was = node.desired_state;
-        if wish != DesiredState::In {
+        if desired_state != DesiredState::In {
             self.check_not_last_storage_node(&node)?;
         }
-        if wish == DesiredState::Out {
+        if desired_state == DesiredState::Out {
             self.check_not_last_metadata_node(&node)?;
         }
-        self.put_node(&NodeRecord { desired_state: wish, ..node })?;
+        self.put_node(&NodeRecord { desired_state, ..node })?;
         let open = self.open_jobs_of(id)?;
         let of = |kind| open.iter().find(|job| job.kind == kind);
-        if let Some(remove) = of(JobKind::Remove).filter(|_| wish != DesiredState::Out) {
+        if let Some(remove) = of(JobKind::Remove).filter(|_| desired_state != DesiredState::Out) {
             self.change_job(remove.clone(), JobState::Cancelled, JobNote::Cancelled)?;
         }
-        match (wish, of(JobKind::Drain)) {
+        match (desired_state, of(JobKind::Drain)) {
             (DesiredState::In, Some(drain)) => {
                 self.change_job(drain.clone(), JobState::Cancelled, JobNote::Cancelled).map(drop)?
             }
@@ -83,8 +84,8 @@ impl ApplyContext<'_, '_> {
         })
     }
 
-    /// Refuses a change after which no node would be left that counts. `reason` gets this node, and another one that has
-    /// the role but does not count, if there is one.
+    /// Refuses a change after which no node would be left that counts. `reason` gets this node, and another one that
+    /// has the role but does not count, if there is one.
     fn check_other_node_remains(
         &self,
         node: &NodeRecord,

@@ -28,11 +28,11 @@ impl ApplyContext<'_, '_> {
     /// Replaces the node's list of directories: new ones get an id, absent ones become missing.
     pub(crate) fn update_dirs(&mut self, node: NodeId, specs: &[DirSpec]) -> Result<Vec<DirId>, ApplyError> {
         let known = self.view().dirs_of(node)?;
-        for gone in known.iter().filter(|dir| specs.iter().all(|spec| spec.key != dir.key)) {
-            if gone.state != DirState::Missing {
-                let fault = gone.uncleared_fault().map(str::to_owned);
-                self.txn.put::<Dirs>(&gone.id, &DirRecord { state: DirState::Missing, fault, ..gone.clone() });
-                self.event(EventKind::DirMissing { dir: gone.id, node })?;
+        for absent in known.iter().filter(|dir| specs.iter().all(|spec| spec.key != dir.key)) {
+            if absent.state != DirState::Missing {
+                let fault = absent.uncleared_fault().map(str::to_owned);
+                self.txn.put::<Dirs>(&absent.id, &DirRecord { state: DirState::Missing, fault, ..absent.clone() });
+                self.event(EventKind::DirMissing { dir: absent.id, node })?;
             }
         }
         let mut ids = Vec::with_capacity(specs.len());

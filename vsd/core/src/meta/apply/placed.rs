@@ -93,8 +93,8 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// The layout of an epoch, if it can place the asset from now on: it is not older, all its nodes are registered, and
-    /// it has room for as many members. After an operator removed nodes, enough members to read the data will do.
+    /// The layout of an epoch, if it can place the asset from now on: it is not older, all its nodes are registered,
+    /// and it has room for as many members. After an operator removed nodes, enough members to read the data will do.
     pub(crate) fn check_target_layout(
         &self,
         asset: &AssetRecord,

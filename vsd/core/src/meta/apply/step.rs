@@ -1,3 +1,5 @@
+//! What all commands share: the context in which one is applied, and checks of its parameters.
+
 use vs_core::mutant::{Mutant, is_injected};
 
 use super::videos;
@@ -48,7 +50,7 @@ impl ApplyContext<'_, '_> {
         events::push(self.txn, self.index, self.now, self.wall_ms, kind)
     }
 
-    /// Refuses what was proposed by a leader that has a successor.
+    /// Rejects a command that was proposed by an earlier leader.
     pub(crate) fn check_term(&self, term: LeaderTerm) -> Result<(), ApplyError> {
         let current = self.view().clock()?.term;
         if term != current && !is_injected(Mutant::OldExecutorResumed) {
@@ -67,7 +69,7 @@ impl ApplyContext<'_, '_> {
             Command::Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
             Command::NodeJoin { key, spec } => self.node_join(*key, spec),
             Command::NodeSet { node, zone, weight_milli } => self.node_set(*node, zone.as_deref(), *weight_milli),
-            Command::NodeSetDesiredState { node, wish } => self.node_set_desired_state(*node, *wish),
+            Command::NodeSetDesiredState { node, desired_state } => self.node_set_desired_state(*node, *desired_state),
             Command::NodeRemove { node, layout, lost, job } => self.node_remove(*node, layout.as_ref(), *lost, *job),
             Command::LayoutSet { layout } => self.layout_set(layout),
             Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),

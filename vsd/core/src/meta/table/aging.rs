@@ -1,8 +1,8 @@
 //! Expiry queue, sorted by last activity: the first entry of each kind is the next to expire.
 //!
-//! An entry may be older than the truth: a lease renewed every few seconds does not move it. Whoever finds an entry
-//! that has come of age looks at the record, and re-enters it when it turns out younger. Ages, not due times, are
-//! stored, so that a changed setting holds at once for what is already there.
+//! An entry may be older than its record's last activity, because a lease that is renewed every few seconds does not
+//! move it. So whoever finds a due entry checks the record, and inserts the entry again if there was later activity.
+//! Entries store the time of the activity, not the due time, so a changed setting also applies to existing records.
 
 use uuid::Uuid;
 
@@ -12,15 +12,15 @@ use crate::meta::{
     tables::{KvStore, TableError, Txn},
 };
 
-/// Why something ages.
+/// What expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum ExpiryKind {
     /// A video in the trash.
     Trash = 1,
-    /// An upload that is not over, nor has its original stored.
+    /// An upload that has not ended.
     Upload = 2,
-    /// An upload that is over.
+    /// An upload that has ended.
     EndedUpload = 3,
     Client = 4,
 }
@@ -37,7 +37,7 @@ impl ExpiryKind {
         }
     }
 
-    /// How long something of this kind is kept, in milliseconds.
+    /// How long a record of this kind is kept, in milliseconds.
     pub(crate) fn limit_ms(self, tables: &dyn KvStore) -> Result<u64, TableError> {
         super::settings::value(tables, self.limit())
     }
@@ -47,7 +47,7 @@ pub(crate) struct ExpiryQueue;
 
 impl TableDef for ExpiryQueue {
     const TAG: u8 = 0x52;
-    /// Kind, since when, what.
+    /// Kind, last activity, id.
     type Id = (u8, ClusterTime, Uuid);
     type Value = ();
 }
@@ -60,7 +60,7 @@ pub(crate) fn remove(txn: &mut Txn<'_>, kind: ExpiryKind, since: ClusterTime, wh
     txn.delete::<ExpiryQueue>(&(kind as u8, since, what));
 }
 
-/// The oldest of a kind, when it has come of age.
+/// The oldest entry of a kind, if it is due.
 pub(crate) fn first_expired(
     tables: &dyn KvStore,
     kind: ExpiryKind,
@@ -71,7 +71,7 @@ pub(crate) fn first_expired(
     Ok((since.plus_ms(kind.limit_ms(tables)?) <= now).then_some((since, what)))
 }
 
-/// Whether anything at all waits for time to pass.
+/// Whether there is any entry.
 pub(crate) fn has_entries(tables: &dyn KvStore) -> Result<bool, TableError> {
     Ok(!page::<ExpiryQueue>(tables, &[ExpiryQueue::TAG], None, 1)?.is_empty())
 }

@@ -1,14 +1,11 @@
 //! Assets: the stored content of uploads.
 //!
-//! An asset goes from open to live to dead, or from open to dead, and never back. Its record is removed once nothing is
-//! left of a dead asset; its id, having been given out, still says that it is dead ([`AssetFate`]).
+//! An asset goes from open to live to dead, or from open to dead, and never back. The record of a dead asset is removed
+//! once its parts are; its id was allocated, so it still counts as dead ([`AssetIdState`]).
 //!
-//! Which live asset holds which bytes: by SHA-256 over the content's SHA-256 and the options that shape tracks.
-//!
-//! Assets of which something is left that nobody needs: all parts of a dead one; of a live one those of losing ballots,
-//! of earlier versions and of versions that were given up; and what was displaced before all was in its place.
-//!
-//! An entry is worked off in bounded steps and then removed.
+//! Two more tables belong to assets. [`Dedup`] finds the live asset with a given content. [`Cleanup`] lists assets with
+//! records that are no longer needed: parts of dead assets, of replaced writers and of dropped versions, and misplaced
+//! replicas that are in their place by now. Housekeeping removes those in bounded steps, and then the entry.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -24,7 +21,7 @@ use super::{
 };
 use crate::meta::family::TableDef;
 
-/// Most streams of a source that are remembered.
+/// Most streams of a source that are stored.
 pub const SOURCE_STREAMS_MAX: usize = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,7 +31,7 @@ pub enum AssetState {
     Open,
     /// Shown by at least one video.
     Live,
-    /// Wants no chunk any more. For ever.
+    /// Needs no chunk any more, and never will.
     Dead,
 }
 
@@ -44,19 +41,19 @@ pub enum AssetIdState {
     Open,
     Live,
     Dead,
-    /// An earlier incarnation may have given this id out in entries that were lost: nobody can tell what became of it,
-    /// so its chunks are kept.
+    /// An earlier incarnation may have allocated this id in lost entries: whether the asset is live is unknown, so its
+    /// chunks are kept.
     Unknown,
-    /// The log has not given this id out.
+    /// This id was not allocated yet.
     Unallocated,
 }
 
-/// How far the content is.
+/// Progress of the upload of an asset.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum IngestStatus {
     Uploading,
-    /// The original is stored, tracks are being made.
+    /// The original is stored, and tracks are being made.
     Processing,
     Ready,
     /// The original is stored and there will be no tracks.
@@ -65,16 +62,16 @@ pub enum IngestStatus {
     },
 }
 
-/// A version that is being written beside the current one.
+/// A version that is being written and will replace the current one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PendingVersion {
     pub version: Version,
     pub scheme: Scheme,
-    /// The one epoch it is written by.
+    /// The epoch that places it.
     pub epoch: Epoch,
 }
 
-/// What the probe found in the uploaded file.
+/// Format and streams of the uploaded file.
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SourceInfo {
     pub container: String,
@@ -84,7 +81,7 @@ pub struct SourceInfo {
 
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SourceStream {
-    /// `video`, `audio`, `subtitle`, `data` or `attachment`.
+    /// `video`, `audio`, `subtitle`, `data` or `attachment`
     pub kind: String,
     pub codec: String,
     #[serde(default)]
@@ -99,7 +96,7 @@ pub struct SourceStream {
     pub channels: u32,
     #[serde(default)]
     pub sample_rate: u32,
-    /// Why it became no track, or what was done to it.
+    /// Why it became no track, or how it was changed.
     #[serde(default)]
     pub note: Option<String>,
 }
@@ -109,7 +106,7 @@ pub struct AssetRecord {
     pub id: AssetId,
     pub state: AssetState,
     pub status: IngestStatus,
-    /// A chunk cannot be rebuilt. The same bytes uploaded again replace the asset.
+    /// A chunk cannot be rebuilt. Uploading the same file again replaces the asset.
     #[serde(default)]
     pub damaged: bool,
     /// The current version, or while open the one that will be.
@@ -123,17 +120,17 @@ pub struct AssetRecord {
     #[serde(rename = "since")]
     pub placement_epoch: Epoch,
     pub scheme: Scheme,
-    /// What was asked for. `erasure` on a replicated asset is deferred: it needs more nodes.
+    /// The redundancy that the user chose. A replicated asset with `erasure` is converted once there are enough nodes.
     pub redundancy: Redundancy,
     pub options: TrackOptions,
     /// The upload that writes it.
     pub upload: UploadId,
     /// The highest ballot granted to a writer.
     pub ballot: Ballot,
-    /// Cluster time of the upload's begin: how old it is.
+    /// Cluster time at which the upload began.
     #[serde(rename = "begun_at")]
     pub created_at: ClusterTime,
-    /// SHA-256 and length of the uploaded file, by the server's own count.
+    /// SHA-256 and length of the uploaded file, as computed by the server.
     #[serde(default)]
     pub sha256: Option<Hash>,
     #[serde(default)]
@@ -142,7 +139,7 @@ pub struct AssetRecord {
     pub source: Option<SourceInfo>,
     #[serde(default)]
     pub tracks: Vec<Track>,
-    /// How many members lie on stand-ins, how many are still to be written, and how many bytes those are.
+    /// How many replicas are on handoff nodes, how many are missing, and how many bytes those are.
     #[serde(default)]
     #[serde(rename = "stand_ins")]
     pub handoffs: u64,
@@ -152,26 +149,25 @@ pub struct AssetRecord {
     #[serde(default)]
     #[serde(rename = "owed_bytes")]
     pub missing_bytes: u64,
-    /// Until then it keeps its scheme: an operator cancelled a migration of it.
+    /// It keeps its scheme until then, because an operator cancelled its migration.
     #[serde(default)]
     #[serde(rename = "left_alone_until")]
     pub no_migration_until: ClusterTime,
 }
 
 impl AssetRecord {
-    /// Whether any member is elsewhere than computed, or owed.
+    /// Whether any replica is missing or on a handoff node.
     #[must_use]
     pub fn has_misplaced_replicas(&self) -> bool {
         self.handoffs > 0 || self.missing_replicas > 0
     }
 
-    /// No member is elsewhere than computed, or owed, any more.
+    /// Records that all replicas are where they belong.
     pub(crate) fn clear_misplaced(&mut self) {
         (self.handoffs, self.missing_replicas, self.missing_bytes) = (0, 0, 0);
     }
 
-    /// What disks hold now when its epoch can place a key on `room` nodes. Of a pending version nothing is counted before
-    /// it is the current one.
+    /// Disk space that the asset uses, if its epoch can place a key on `room` nodes. A pending version does not count.
     #[must_use]
     pub fn physical_bytes(&self, room: usize) -> u64 {
         let all = match self.scheme {
@@ -183,29 +179,29 @@ impl AssetRecord {
         all.saturating_sub(self.missing_bytes)
     }
 
-    /// What as many copies take as there are nodes for.
+    /// Disk space of as many copies as there are nodes for.
     #[must_use]
     pub fn replicated_bytes(&self, scheme: Scheme, room: usize) -> u64 {
         self.track_bytes().saturating_mul(u64::try_from(scheme.width().min(room)).unwrap_or(0))
     }
 
-    /// What its tracks take, each kept once.
+    /// The size of one copy of all tracks.
     #[must_use]
     pub fn track_bytes(&self) -> u64 {
         self.tracks.iter().map(|track| track.bytes).sum()
     }
 
-    /// Whether nobody writes its current version any more.
+    /// Whether its current version is complete.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         self.state == AssetState::Live && matches!(self.status, IngestStatus::Ready | IngestStatus::Failed { .. })
     }
 
-    /// Whether the same bytes, uploaded again, are already served by this asset.
+    /// Whether an upload of the same file can use this asset.
     #[must_use]
     pub fn is_reusable(&self) -> bool {
-        let served = matches!(self.status, IngestStatus::Processing | IngestStatus::Ready);
-        self.state == AssetState::Live && !self.damaged && served
+        let is_served = matches!(self.status, IngestStatus::Processing | IngestStatus::Ready);
+        self.state == AssetState::Live && !self.damaged && is_served
     }
 }
 
@@ -215,6 +211,39 @@ impl TableDef for Assets {
     const TAG: u8 = 0x20;
     type Id = AssetId;
     type Value = AssetRecord;
+}
+
+/// The key of the last part that was checked.
+#[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct CleanupCursor(#[serde(with = "serde_bytes")] pub(crate) Vec<u8>);
+
+pub(crate) struct Cleanup;
+
+impl TableDef for Cleanup {
+    const TAG: u8 = 0x24;
+    type Id = AssetId;
+    type Value = CleanupCursor;
+}
+
+pub(crate) struct Dedup;
+
+impl TableDef for Dedup {
+    const TAG: u8 = 0x23;
+    type Id = Hash;
+    type Value = AssetId;
+}
+
+/// The key for this content with these options. Redundancy is not part of it, because it does not change the tracks.
+#[must_use]
+pub fn dedup_key(content: &Hash, options: &TrackOptions) -> Hash {
+    let mut bytes = content.0.to_vec();
+    bytes.push(u8::from(options.keep_original));
+    for rendition in &options.renditions {
+        bytes.extend_from_slice(rendition.as_bytes());
+        bytes.push(0);
+    }
+    Hash::of(&bytes)
 }
 
 #[cfg(test)]
@@ -287,65 +316,12 @@ mod tests {
             let (a, b) = (asset(a.0, &a.1, a.2, a.3), asset(b.0, &b.1, b.2, b.3));
             round_trip::<Assets>((a.id, a), (b.id, b));
         }
-    }
-}
 
-/// Where to go on in an asset's parts: the last one looked at.
-#[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(transparent)]
-pub(crate) struct CleanupCursor(#[serde(with = "serde_bytes")] pub(crate) Vec<u8>);
-
-pub(crate) struct Cleanup;
-
-impl TableDef for Cleanup {
-    const TAG: u8 = 0x24;
-    type Id = AssetId;
-    type Value = CleanupCursor;
-}
-
-#[cfg(test)]
-mod cleanup_tests {
-    use proptest::prelude::*;
-
-    use super::*;
-    use crate::meta::family::test::round_trip;
-
-    proptest! {
         #[test]
         fn cleanups_round_trip(a: (u64, Vec<u8>), b: (u64, Vec<u8>)) {
             round_trip::<Cleanup>((AssetId(a.0), CleanupCursor(a.1)), (AssetId(b.0), CleanupCursor(b.1)));
         }
-    }
-}
 
-pub(crate) struct Dedup;
-
-impl TableDef for Dedup {
-    const TAG: u8 = 0x23;
-    type Id = Hash;
-    type Value = AssetId;
-}
-
-/// What the same bytes with the same options are found by. Redundancy is not in it: it does not change what is played.
-#[must_use]
-pub fn dedup_key(content: &Hash, options: &TrackOptions) -> Hash {
-    let mut bytes = content.0.to_vec();
-    bytes.push(u8::from(options.keep_original));
-    for rendition in &options.renditions {
-        bytes.extend_from_slice(rendition.as_bytes());
-        bytes.push(0);
-    }
-    Hash::of(&bytes)
-}
-
-#[cfg(test)]
-mod dedup_tests {
-    use proptest::prelude::*;
-
-    use super::*;
-    use crate::meta::family::test::round_trip;
-
-    proptest! {
         #[test]
         fn dedup_round_trips(a: ([u8; 32], u64), b: ([u8; 32], u64)) {
             round_trip::<Dedup>((Hash(a.0), AssetId(a.1)), (Hash(b.0), AssetId(b.1)));
@@ -358,7 +334,7 @@ mod dedup_tests {
             renditions: renditions.iter().map(|&name| name.to_owned()).collect(),
             keep_original,
         };
-        let content = Hash::of(b"film");
+        let content = Hash::of(b"video");
         let keys = [options(&[], true), options(&[], false), options(&["720p"], true), options(&["72", "0p"], true)]
             .map(|options| dedup_key(&content, &options));
         for (i, key) in keys.iter().enumerate() {

@@ -1,5 +1,4 @@
-//! Client sessions (CON-3): the last command of each client and what it was answered, so that a retry gets the same
-//! answer.
+//! Client sessions (CON-3): the last command of each client and its answer, so that a retry gets the same answer.
 
 use std::fmt;
 
@@ -11,10 +10,10 @@ use crate::meta::family::{KeyPart, TableDef};
 
 /// Most open sessions.
 pub const CLIENTS_MAX: u64 = 10_000;
-/// Most closed ones that are remembered: beyond that they are forgotten as they are closed.
+/// Most closed sessions that are remembered; further ones are removed when they are closed.
 pub const CLOSED_CLIENTS_MAX: u64 = 100_000;
 
-/// A client that retries under one name. Drawn at random by the client.
+/// Identifies a client across retries. Drawn at random by the client.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClientId(pub Uuid);
@@ -43,11 +42,11 @@ impl KeyPart for ClientId {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientRecord {
-    /// Number of the last command applied; 0 before the first, the greatest there is once it is closed.
+    /// Number of the last command applied; 0 before the first, [`Self::CLOSED`] once it is closed.
     pub seq: u64,
-    /// What it was answered.
+    /// Its answer.
     pub response: Option<Response>,
-    /// When the client was last heard of.
+    /// Cluster time of the last command.
     #[serde(rename = "touched")]
     pub last_seen: ClusterTime,
 }

@@ -1,8 +1,7 @@
-//! Cluster time: time that is state (DESIGN §1).
+//! Cluster time: a clock that is part of the replicated state.
 //!
-//! Leases, trash and expiry are measured in it. It advances by ticks of the leader and by nothing else, so that every
-//! replica agrees on what has expired, a machine whose clock is wrong harms nothing, and time stands still while nobody
-//! leads.
+//! Leases, trash and expiry use it. Only ticks of the leader advance it, so all replicas agree on what has expired, a
+//! wrong wall clock does no harm, and time stops while there is no leader.
 
 use std::fmt;
 
@@ -42,18 +41,18 @@ impl KeyPart for ClusterTime {
     }
 }
 
-/// A node's reign in a term. Their order is that in which they came to lead, which is that of votes.
+/// A leader and its term. They sort in the order in which they came to lead, as Raft votes do.
 ///
-/// openraft lets a node take a term over from one with a lower id that leads it already, so a term alone names no leader.
+/// openraft lets a node take over a term from its leader with a lower id, so a term alone does not identify a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(from = "StoredTerm", into = "StoredTerm")]
 pub struct LeaderTerm {
     pub term: u64,
-    /// 0 where only the term was kept: below every node.
+    /// 0 if only the term was stored: sorts below every node.
     pub node: NodeId,
 }
 
-/// As it is kept: releases that knew no leaders in a term kept the term alone.
+/// The stored form: earlier releases stored the term alone.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(untagged)]
 enum StoredTerm {
@@ -94,7 +93,7 @@ impl fmt::Display for LeaderTerm {
 pub struct Clock {
     pub now: ClusterTime,
     pub term: LeaderTerm,
-    /// How much of that term its leader has named.
+    /// How much time of that term was counted.
     pub elapsed_ms: u64,
 }
 
@@ -153,7 +152,7 @@ mod tests {
         let clock = Clock::default().after_tick(first, 900).after_tick(first, 1_000);
         assert_eq!(clock.now, ClusterTime(1_000));
         assert_eq!(clock.after_tick(first, 60_000).now, ClusterTime(3_000));
-        // the second took the same term over
+        // the second takes over the same term
         for next in [LeaderTerm::new(2, NodeId(1)), LeaderTerm::new(1, NodeId(2))] {
             assert_eq!(clock.after_tick(next, 300).now, ClusterTime(1_300));
             assert_eq!(clock.after_tick(next, 300).after_tick(first, 9_000).now, ClusterTime(1_300));
@@ -163,10 +162,10 @@ mod tests {
     #[test]
     fn leader_terms_sort_like_raft_votes() {
         // ids of an incarnation begin at its number times 2^48
-        let reigns = [(0, 5), (1, 1), (1, 2), (1, 1 << 48), (1, (1 << 48) + 1), (2, 1)];
-        let reigns = reigns.map(|(term, node)| LeaderTerm::new(term, NodeId(node)));
-        assert!(reigns.is_sorted_by(|a, b| a < b));
-        assert_eq!(reigns[2].to_string(), "term 1 of n2");
-        assert!(LeaderTerm::new(1, NodeId(0)) < reigns[1], "kept without a leader");
+        let terms = [(0, 5), (1, 1), (1, 2), (1, 1 << 48), (1, (1 << 48) + 1), (2, 1)];
+        let terms = terms.map(|(term, node)| LeaderTerm::new(term, NodeId(node)));
+        assert!(terms.is_sorted_by(|a, b| a < b));
+        assert_eq!(terms[2].to_string(), "term 1 of n2");
+        assert!(LeaderTerm::new(1, NodeId(0)) < terms[1], "stored without a leader");
     }
 }

@@ -1,4 +1,4 @@
-//! Which cluster this is, and what its earlier incarnations may have given out that this log does not know.
+//! The identity of the cluster, and the asset ids that its earlier incarnations may have allocated in lost entries.
 
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, Epoch};
@@ -6,22 +6,22 @@ use vs_core::id::{ClusterId, Epoch};
 use super::counters::INCARNATION_BIT;
 use crate::meta::family::TableDef;
 
-/// Drawn at bootstrap. A node of another cluster is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterRecord {
+    /// Drawn at bootstrap. Nodes of other clusters are rejected.
     pub id: ClusterId,
-    /// 0 until the cluster is recovered from fewer nodes than its log needs, or loaded from a snapshot.
+    /// Counts recoveries by `vsd recover` or from a snapshot.
     pub incarnation: u16,
     /// Wall time of the bootstrap, for display.
     pub created_ms: u64,
-    /// Nothing moves towards this epoch or an older one, other than to repair: an operator stopped that.
+    /// An operator stopped moves towards this epoch and older ones. Repair goes on.
     #[serde(default)]
     #[serde(rename = "moves_stopped")]
     pub moves_stopped_until: Epoch,
 }
 
 impl ClusterRecord {
-    /// Whether copies may go to where this epoch places them when nothing lacks where they are.
+    /// Whether healthy replicas may move to where this epoch places them.
     #[must_use]
     pub fn may_move_to(&self, epoch: Epoch) -> bool {
         epoch > self.moves_stopped_until
@@ -36,7 +36,7 @@ impl TableDef for Cluster {
     type Value = ClusterRecord;
 }
 
-/// For each incarnation that ended: the first asset id it gave out, if any, in entries that were lost with its end.
+/// For each ended incarnation: the first asset id that it may have allocated in lost entries.
 pub(crate) struct EndedIncarnations;
 
 impl TableDef for EndedIncarnations {
@@ -46,7 +46,7 @@ impl TableDef for EndedIncarnations {
     type Value = u64;
 }
 
-/// The incarnation that gave out a number.
+/// The incarnation that allocated a number.
 pub(crate) fn incarnation_of(number: u64) -> u16 {
     u16::try_from(number >> INCARNATION_BIT).unwrap_or(u16::MAX)
 }

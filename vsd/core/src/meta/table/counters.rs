@@ -1,13 +1,12 @@
-//! The numbers the log gives out next. They only grow, which is why no id is ever given out twice.
+//! Counters from which ids are allocated. They only grow, so no id is allocated twice.
 //!
-//! A later incarnation of the cluster sets their high bits, so that ids which a lost log gave out stay unused.
+//! A later incarnation of the cluster sets their high bits, so that ids of lost log entries stay unused.
 
 use crate::meta::{
     family::{TableDef, load},
     tables::{KvStore, TableError, Txn},
 };
 
-/// Which number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Counter {
@@ -17,15 +16,14 @@ pub(crate) enum Counter {
     Epoch = 4,
     Event = 5,
     Job = 7,
-    /// One more than the open client sessions: not an id, but counted the same way.
+    /// The number of open client sessions plus one: not an id, but counted the same way.
     OpenClients = 6,
-    /// One more than the closed ones that are remembered.
+    /// The number of remembered closed sessions plus one.
     ClosedClients = 8,
 }
 
-/// What is given out first.
 const FIRST: u64 = 1;
-/// Where in a number its incarnation begins.
+/// The lowest bit of the incarnation in an id.
 pub(crate) const INCARNATION_BIT: u32 = 48;
 
 pub(crate) struct Counters;
@@ -36,7 +34,7 @@ impl TableDef for Counters {
     type Value = u64;
 }
 
-/// The number that [`take`] will give out.
+/// The number that [`allocate`] returns next.
 pub(crate) fn peek_next(tables: &dyn KvStore, counter: Counter) -> Result<u64, TableError> {
     Ok(load::<Counters>(tables, &(counter as u8))?.unwrap_or(FIRST))
 }
@@ -47,14 +45,14 @@ pub(crate) fn allocate(txn: &mut Txn<'_>, counter: Counter) -> Result<u64, Table
     Ok(number)
 }
 
-/// Goes on from the first number of an incarnation.
+/// Continues with the first number of an incarnation.
 pub(crate) fn start_incarnation(txn: &mut Txn<'_>, counter: Counter, incarnation: u16) -> Result<(), TableError> {
     let number = peek_next(txn, counter)?.max(u64::from(incarnation) << INCARNATION_BIT);
     txn.put::<Counters>(&(counter as u8), &number);
     Ok(())
 }
 
-/// Counts one down that was counted up by [`take`].
+/// Reverts one [`allocate`] of a counter that is no id.
 pub(crate) fn decrement(txn: &mut Txn<'_>, counter: Counter) -> Result<(), TableError> {
     let number = peek_next(txn, counter)?;
     txn.put::<Counters>(&(counter as u8), &number.saturating_sub(1).max(FIRST));

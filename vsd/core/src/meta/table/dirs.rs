@@ -1,5 +1,5 @@
-//! Data directories of nodes. A wiped disk is a new directory; one of which a sync failed takes no writes until it was
-//! checked and mended, however often it goes and comes back before (DSK-1).
+//! Data directories of nodes. A wiped disk is a new directory. After a failed fsync a directory stays read-only until
+//! it was checked and repaired, also across restarts (DSK-1).
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -13,16 +13,16 @@ use crate::meta::{
 /// Most data directories of a node.
 pub const DIRS_MAX: usize = 64;
 
-/// A data directory as its node finds it.
+/// A data directory, as reported by its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DirSpec {
-    /// Drawn when the directory was formatted, and kept in it: what tells a new disk from an old one.
+    /// Drawn when the directory was formatted, and stored in it: a replaced disk has another one.
     pub key: Uuid,
     pub path: String,
-    /// The failed sync because of which it takes no writes.
+    /// The failed fsync because of which it is read-only.
     #[serde(default)]
     pub fault: Option<String>,
-    /// It was read past the page cache and sealed since its last fault: it may take writes again.
+    /// It was checked without the page cache since its last fault, and may take writes again.
     #[serde(default)]
     #[serde(rename = "mended")]
     pub fault_cleared: bool,
@@ -32,11 +32,11 @@ pub struct DirSpec {
 #[serde(rename_all = "snake_case")]
 pub enum DirState {
     Ok,
-    /// A sync failed: it serves what is durable and takes no writes, also after a restart.
+    /// An fsync failed: it serves durable chunks and takes no writes, also after a restart.
     ReadOnly {
         reason: String,
     },
-    /// Its node came without it: its disk is not mounted, is of somebody else, or cannot be opened.
+    /// Its node did not report it: its disk is not mounted, belongs to another node, or cannot be opened.
     Missing,
 }
 
@@ -47,13 +47,13 @@ pub struct DirRecord {
     pub key: Uuid,
     pub path: String,
     pub state: DirState,
-    /// The failed sync that was not mended, also while the directory is missing.
+    /// The fault that was not cleared, also while the directory is missing.
     #[serde(default)]
     pub fault: Option<String>,
 }
 
 impl DirRecord {
-    /// The fault that the directory comes back with, in whatever state it is now.
+    /// The fault that was not cleared yet, in whatever state the directory is.
     #[must_use]
     pub fn uncleared_fault(&self) -> Option<&str> {
         match &self.state {
@@ -71,7 +71,7 @@ impl TableDef for Dirs {
     type Value = DirRecord;
 }
 
-/// All directories of a node, missing ones too. They are few, and so are all nodes together.
+/// All directories of a node, including missing ones.
 pub(crate) fn of_node(tables: &dyn KvStore, node: NodeId) -> Result<Vec<DirRecord>, TableError> {
     let all = page::<Dirs>(tables, &[Dirs::TAG], None, usize::MAX)?;
     Ok(all.into_iter().map(|(_, dir)| dir).filter(|dir| dir.node == node).collect())

@@ -1,4 +1,4 @@
-//! Layouts: every epoch that some asset may still be read by, and how many assets each epoch places.
+//! Layouts of all epochs that are still needed, and how many assets each epoch places.
 
 use vs_core::{
     id::{Epoch, NodeId},
@@ -12,7 +12,7 @@ use crate::meta::{
     tables::{KvStore, TableError, Txn},
 };
 
-/// Most epochs forgotten in one step.
+/// Most epochs removed in one step.
 const PRUNED_MAX: usize = 64;
 
 pub(crate) struct Layouts;
@@ -23,8 +23,8 @@ impl TableDef for Layouts {
     type Value = Layout;
 }
 
-/// How many open and live assets have an epoch as their `since`, or a pending version that is written by it: an epoch
-/// may be forgotten when no asset needs it or an older one.
+/// How many open and live assets and pending versions an epoch places. Its layout is removed when neither it nor an
+/// older epoch places any.
 pub(crate) struct EpochRefCounts;
 
 impl TableDef for EpochRefCounts {
@@ -57,15 +57,15 @@ pub(crate) fn set_current(txn: &mut Txn<'_>, layout: &Layout) -> Result<(), Tabl
     Ok(())
 }
 
-/// The epochs that assets are placed by and pending versions are written by, oldest first, and how many each. Later
-/// epochs than the oldest may hold chunks too.
+/// The epochs that place assets or pending versions, oldest first, and how many. Chunks may also lie where a later
+/// epoch than the oldest places them.
 pub(crate) fn epochs_in_use(tables: &dyn KvStore) -> Result<Vec<(Epoch, u64)>, TableError> {
     let uses = page::<EpochRefCounts>(tables, &[EpochRefCounts::TAG], None, usize::MAX)?;
     Ok(uses.into_iter().filter(|(_, uses)| *uses > 0).collect())
 }
 
-/// The layouts by which chunks that are needed may be somewhere: from the oldest of those epochs on, since nodes of a newer
-/// one may stand in for those of an older one.
+/// The layouts by which nodes may hold needed chunks: all since the oldest epoch in use, because nodes of a newer one
+/// can be handoff nodes.
 pub(crate) fn layouts_in_use(tables: &dyn KvStore) -> Result<Vec<Layout>, TableError> {
     let oldest = epochs_in_use(tables)?.first().map(|(epoch, _)| *epoch);
     oldest.map_or(Ok(Vec::new()), |oldest| layouts_from(tables, oldest))
@@ -78,14 +78,14 @@ pub(crate) fn layouts_from(tables: &dyn KvStore, epoch: Epoch) -> Result<Vec<Lay
     Ok(kept.into_iter().map(|(_, layout)| layout).collect())
 }
 
-/// Whether chunks may come to a node by this layout: it has slots, or may stand in for those that have.
+/// Whether a node may get chunks by this layout: it has slots, or can be a handoff node.
 pub(crate) fn may_hold_chunks(layout: &Layout, node: NodeId) -> bool {
     let Some(at) = layout.nodes.iter().position(|listed| listed.id == node) else { return false };
-    let takes = |slots: &Vec<u16>| slots.iter().any(|&taker| usize::from(taker) == at);
-    layout.nodes[at].desired_state == DesiredState::In || layout.slots().iter().any(takes)
+    let has_node = |slot: &Vec<u16>| slot.iter().any(|&node| usize::from(node) == at);
+    layout.nodes[at].desired_state == DesiredState::In || layout.slots().iter().any(has_node)
 }
 
-/// Forgets up to [`FORGOTTEN_MAX`] of the epochs, oldest first, that are neither current nor needed by an asset.
+/// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor needed by an asset.
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
     let oldest =
         epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !is_injected(Mutant::EpochForgottenTooEarly));

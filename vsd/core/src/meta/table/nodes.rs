@@ -1,4 +1,4 @@
-//! Nodes that registered. Whether one is up is not here: liveness is watched, not agreed on.
+//! Registered nodes. Whether a node is up is not part of the replicated state.
 
 use std::{collections::BTreeSet, fmt, str::FromStr};
 
@@ -53,10 +53,10 @@ impl FromStr for Role {
     }
 }
 
-/// What a node says about itself.
+/// What a node reports about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSpec {
-    /// Where others reach it.
+    /// The address at which other nodes reach it.
     pub addr: String,
     /// Failure domain.
     pub zone: String,
@@ -71,36 +71,36 @@ pub struct NodeRecord {
     pub spec: NodeSpec,
     /// Wall time of the registration, for display.
     pub joined_ms: u64,
-    /// What the node drew before it joined; none for the first node of a cluster.
+    /// Drawn by the node before it joined; none for the first node of a cluster.
     #[serde(default)]
     pub key: Option<Uuid>,
-    /// The operator's choices, where there are any.
+    /// Set by an operator.
     #[serde(default)]
     #[serde(rename = "zone_chosen")]
     pub zone_override: Option<String>,
     #[serde(default)]
     #[serde(rename = "weight_milli_chosen")]
     pub weight_milli_override: Option<u32>,
-    /// The incarnation of the cluster that it joined, or came back to.
+    /// The incarnation of the cluster that it joined, or was readmitted to.
     #[serde(default)]
     pub incarnation: u64,
-    /// What it drew to come back to it.
+    /// Drawn by the node when it was readmitted.
     #[serde(default)]
     #[serde(rename = "returned")]
     pub readmit_key: Option<Uuid>,
-    /// What its operator wants of it: `Draining` is to be empty, `Out` is to be removed once it is.
-    #[serde(default = "wish_default")]
+    /// Set by an operator: `Draining` moves its chunks away, `Out` then removes it.
+    #[serde(default = "default_desired_state")]
     #[serde(rename = "wish")]
     pub desired_state: DesiredState,
-    /// Gone for good. The record stays, so that nobody takes the node for one that never was.
+    /// The record of a removed node stays, so that it differs from a node that never existed.
     #[serde(default)]
     pub removed: bool,
-    /// Removed although assets depended on what it may hold.
+    /// Removed while it may have held needed chunks.
     #[serde(default)]
     pub lost: bool,
 }
 
-fn wish_default() -> DesiredState {
+fn default_desired_state() -> DesiredState {
     DesiredState::In
 }
 
@@ -122,7 +122,7 @@ impl NodeRecord {
         }
     }
 
-    /// The failure domain it counts as.
+    /// Its failure domain: that of an operator, if set.
     #[must_use]
     pub fn zone(&self) -> &str {
         self.zone_override.as_deref().unwrap_or(&self.spec.zone)
@@ -134,7 +134,7 @@ impl NodeRecord {
         self.weight_milli_override.unwrap_or(DEFAULT_WEIGHT_MILLI)
     }
 
-    /// Whether it is registered, not removed, and does this.
+    /// Whether it has the role and was not removed.
     #[must_use]
     pub fn has_role(&self, role: Role) -> bool {
         !self.removed && self.spec.roles.contains(&role)
@@ -149,7 +149,7 @@ impl TableDef for Nodes {
     type Value = NodeRecord;
 }
 
-/// Every node there ever was. They are few.
+/// All nodes, including removed ones.
 pub(crate) fn all(tables: &dyn KvStore) -> Result<Vec<NodeRecord>, TableError> {
     let all = page::<Nodes>(tables, &[Nodes::TAG], None, usize::MAX)?;
     Ok(all.into_iter().map(|(_, node)| node).collect())
@@ -165,7 +165,7 @@ mod tests {
     fn node(id: u64, text: &str) -> (NodeId, NodeRecord) {
         let text = || text.to_owned();
         let spec = NodeSpec { addr: text(), zone: text(), roles: Role::ALL.into(), version: text() };
-        let chosen = NodeRecord {
+        let record = NodeRecord {
             zone_override: Some(text()),
             weight_milli_override: u32::try_from(id).ok(),
             desired_state: if id.is_multiple_of(3) { DesiredState::Draining } else { DesiredState::Out },
@@ -173,7 +173,7 @@ mod tests {
             lost: id.is_multiple_of(4),
             ..NodeRecord::new(NodeId(id), spec, id, Some(Uuid::from_u128(id.into())))
         };
-        (NodeId(id), chosen)
+        (NodeId(id), record)
     }
 
     proptest! {

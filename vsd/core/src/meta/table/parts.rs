@@ -1,9 +1,9 @@
-//! Manifest parts, in their kept form, under the writer's ballot: a writer that was fenced off has its parts beside,
-//! never in place of, those of its successor.
+//! Manifest parts, and the misplaced replicas that they name.
 //!
-//! Misplaced replicas of an asset, merged from its manifest parts: those on handoff nodes and those not written yet.
+//! A part is stored under its writer's ballot, so a replaced writer cannot overwrite the parts of its successor.
 //!
-//! Rows count while the asset's record counts them. Afterwards they are leftovers, which housekeeping removes.
+//! A misplaced replica is on a handoff node, or was not written yet. The rows are valid as long as the asset's record
+//! counts any; afterwards housekeeping removes them.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -13,51 +13,6 @@ use vs_core::{
 };
 
 use crate::meta::family::TableDef;
-
-pub(crate) struct MisplacedRows;
-
-impl TableDef for MisplacedRows {
-    const TAG: u8 = 0x22;
-    /// Asset, chunk, the place that misses it, who holds it instead. A chunk of several stripes may have several
-    /// stand-ins for one place.
-    type Id = (AssetId, Hash, NodeId, NodeId);
-    type Value = ();
-}
-
-/// In the place of a stand-in when there is none: no node has this id.
-const NO_HANDOFF: NodeId = NodeId(0);
-
-pub(crate) fn to_row(asset: AssetId, displaced: &MisplacedReplica) -> <MisplacedRows as TableDef>::Id {
-    (asset, displaced.chunk, displaced.location, displaced.handoff.unwrap_or(NO_HANDOFF))
-}
-
-pub(crate) fn from_row((_, chunk, place, holder): <MisplacedRows as TableDef>::Id) -> MisplacedReplica {
-    MisplacedReplica { chunk, location: place, handoff: (holder != NO_HANDOFF).then_some(holder) }
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-    use crate::meta::family::test::round_trip;
-
-    type Raw = (u64, [u8; 32], u64, Option<u64>);
-
-    fn of(raw: Raw) -> (<MisplacedRows as TableDef>::Id, ()) {
-        let stand_in = raw.3.filter(|id| *id > 0).map(NodeId);
-        let named = MisplacedReplica { chunk: Hash(raw.1), location: NodeId(raw.2), handoff: stand_in };
-        assert_eq!(from_row(to_row(AssetId(raw.0), &named)), named);
-        (to_row(AssetId(raw.0), &named), ())
-    }
-
-    proptest! {
-        #[test]
-        fn displacements_round_trip(a: Raw, b: Raw) {
-            round_trip::<MisplacedRows>(of(a), of(b));
-        }
-    }
-}
 
 /// Longest name of a track, in bytes.
 pub const TRACK_NAME_BYTES_MAX: usize = 64;
@@ -78,28 +33,63 @@ impl TableDef for Parts {
     type Value = PartBytes;
 }
 
-/// Whether a name can be a track's: short, and letters, digits, `-`, `_` and `.` only.
+/// Whether a track can have this name: it is short and has only letters, digits, `-`, `_` and `.`.
 pub(crate) fn is_track_name(name: &str) -> bool {
     let fits = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     (1..=TRACK_NAME_BYTES_MAX).contains(&name.len()) && name.bytes().all(fits)
 }
 
+pub(crate) struct MisplacedRows;
+
+impl TableDef for MisplacedRows {
+    const TAG: u8 = 0x22;
+    /// Asset, chunk, the node it belongs on, the handoff node. A chunk of several stripes may have several handoff
+    /// nodes for one node.
+    type Id = (AssetId, Hash, NodeId, NodeId);
+    type Value = ();
+}
+
+/// Stands for no handoff node: no node has this id.
+const NO_HANDOFF: NodeId = NodeId(0);
+
+pub(crate) fn to_row(asset: AssetId, replica: &MisplacedReplica) -> <MisplacedRows as TableDef>::Id {
+    (asset, replica.chunk, replica.location, replica.handoff.unwrap_or(NO_HANDOFF))
+}
+
+pub(crate) fn from_row((_, chunk, location, handoff): <MisplacedRows as TableDef>::Id) -> MisplacedReplica {
+    MisplacedReplica { chunk, location, handoff: (handoff != NO_HANDOFF).then_some(handoff) }
+}
+
 #[cfg(test)]
-mod parts_tests {
+mod tests {
     use proptest::prelude::*;
 
     use super::*;
     use crate::meta::family::test::round_trip;
 
-    type Raw = (u64, u64, u64, u32, Vec<u8>);
+    type RawRow = (u64, [u8; 32], u64, Option<u64>);
 
-    fn part(raw: Raw, track: String) -> (PartId, PartBytes) {
+    fn row(raw: RawRow) -> (<MisplacedRows as TableDef>::Id, ()) {
+        let handoff = raw.3.filter(|id| *id > 0).map(NodeId);
+        let named = MisplacedReplica { chunk: Hash(raw.1), location: NodeId(raw.2), handoff };
+        assert_eq!(from_row(to_row(AssetId(raw.0), &named)), named);
+        (to_row(AssetId(raw.0), &named), ())
+    }
+
+    type RawPart = (u64, u64, u64, u32, Vec<u8>);
+
+    fn part(raw: RawPart, track: String) -> (PartId, PartBytes) {
         ((AssetId(raw.0), Version(raw.1), Ballot(raw.2), track, raw.3), PartBytes(raw.4))
     }
 
     proptest! {
         #[test]
-        fn parts_round_trip(a: Raw, b: Raw, s in "[a-zA-Z0-9._-]{1,9}", t in "[a-zA-Z0-9._-]{1,9}") {
+        fn misplaced_replicas_round_trip(a: RawRow, b: RawRow) {
+            round_trip::<MisplacedRows>(row(a), row(b));
+        }
+
+        #[test]
+        fn parts_round_trip(a: RawPart, b: RawPart, s in "[a-zA-Z0-9._-]{1,9}", t in "[a-zA-Z0-9._-]{1,9}") {
             prop_assert!(is_track_name(&s));
             round_trip::<Parts>(part(a, s), part(b, t));
         }

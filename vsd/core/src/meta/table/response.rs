@@ -14,11 +14,11 @@ use super::{
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// Nothing to tell; also of entries that carry no command.
+    /// Applied; also the answer to log entries without a command.
     Done,
     #[serde(rename = "Refused")]
     Rejected(Rejection),
-    /// The client's session is not open (any more): whether an earlier command was applied cannot be told.
+    /// The client's session is not open: whether an earlier command was applied is unknown.
     SessionExpired,
     /// Bootstrapped, joined or updated. `dirs` in the order they were named.
     Node { node: NodeId, dirs: Vec<DirId> },
@@ -38,10 +38,9 @@ pub enum Response {
         ballot: Ballot,
         lease_ms: u64,
     },
-    /// The library has these bytes: the upload is over.
+    /// The library already has this content: the upload has ended.
     Duplicate { video: VideoId, asset: AssetId, restored: bool },
-    /// The upload is over and nothing of it is kept. Unlike a refusal, this is a change, or the answer to one made
-    /// before.
+    /// The upload has ended and nothing of it is stored. Unlike a rejection, this answers a change.
     UploadFailed(Rejection),
     /// The part is stored under this name.
     Part { hash: Hash },
@@ -57,18 +56,18 @@ pub enum Response {
     Job { id: JobId, state: JobState },
     /// The entry at this index is the mark.
     Marked { index: u64 },
-    /// Housekeeping did this many records; more may be due.
+    /// Housekeeping handled this many records; more may be due.
     Housekept { records: u32, more: bool },
 }
 
 impl Response {
-    /// The response, or why there is none to use.
+    /// The response of an accepted command.
     ///
     /// # Errors
-    /// When the command was refused, or the upload it belongs to has failed.
+    /// When the command was rejected, or its upload has failed.
     pub fn into_result(self) -> Result<Self, Rejection> {
         match self {
-            Self::Rejected(refused) | Self::UploadFailed(refused) => Err(refused),
+            Self::Rejected(rejection) | Self::UploadFailed(rejection) => Err(rejection),
             Self::SessionExpired => Err(Reason::SessionExpired.into()),
             accepted => Ok(accepted),
         }

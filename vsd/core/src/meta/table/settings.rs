@@ -19,7 +19,7 @@ const TIB: u64 = 1 << 40;
 /// More views than anything has.
 const VIEWS_MAX: u64 = 1_000_000_000_000;
 
-/// How the number is to be read.
+/// The unit of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SettingUnit {
     Milliseconds,

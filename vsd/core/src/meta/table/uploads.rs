@@ -1,4 +1,4 @@
-//! Upload sessions: who writes which asset, under which ballot, and how it ended.
+//! Upload sessions: the node that writes an asset, its ballot and lease, and how the upload ended.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub struct TrackOptions {
     pub keep_original: bool,
 }
 
-/// How the content is to be kept.
+/// The redundancy that a user chose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Redundancy {
@@ -40,7 +40,7 @@ pub enum Redundancy {
 }
 
 impl Redundancy {
-    /// By which scheme new content is kept at first, on a layout that places on so many nodes.
+    /// The first scheme of new content, on a layout with this many nodes.
     #[must_use]
     pub fn initial_scheme(self, layout_nodes: usize) -> Scheme {
         match self {
@@ -51,7 +51,7 @@ impl Redundancy {
     }
 }
 
-/// What to do when the library has the same bytes.
+/// What to do if the library already has this content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OnDuplicate {
@@ -74,7 +74,7 @@ pub enum UploadPhase {
         sha256: Hash,
         bytes: u64,
     },
-    /// The original is on quorum, and the video listed. Neither expiry nor abort ends the upload any more.
+    /// The original is stored on a quorum and the video is listed. The upload can no longer expire or be cancelled.
     Stored {
         sha256: Hash,
         bytes: u64,
@@ -87,7 +87,7 @@ pub enum UploadPhase {
 #[serde(rename_all = "snake_case")]
 pub enum UploadEnd {
     Ready,
-    /// The original is kept; there are no tracks.
+    /// The original is stored, without tracks.
     Unplayable {
         reason: String,
     },
@@ -96,7 +96,7 @@ pub enum UploadEnd {
         /// The video was in the trash.
         restored: bool,
     },
-    /// Nothing is kept.
+    /// Nothing of it is stored.
     Failed {
         /// As in [`vs_core::error::ErrorCode::name`].
         code: String,
@@ -109,9 +109,9 @@ pub enum UploadEnd {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadRecord {
     pub id: UploadId,
-    /// The video it becomes, or became.
+    /// The video that it creates, or that it is a duplicate of.
     pub video: VideoId,
-    /// The asset it writes, or, of a duplicate, the one the library had.
+    /// The asset that it writes, or that it is a duplicate of.
     pub asset: AssetId,
     pub version: Version,
     /// The epoch by which its chunks are placed.

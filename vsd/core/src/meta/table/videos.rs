@@ -1,4 +1,4 @@
-//! Videos: what people see. Indexed by exact title and by asset.
+//! Listed videos, with indexes by exact title and by asset.
 
 use std::collections::BTreeMap;
 
@@ -34,11 +34,11 @@ pub struct VideoRecord {
     pub file_name: String,
     /// Wall time of the listing, for display.
     pub created_ms: u64,
-    /// Counts the changes of this record, so that an edit can be refused when somebody else was faster.
+    /// Counts the changes of this record, so that an edit that is based on an older one is rejected.
     pub revision: u64,
     #[serde(default)]
     pub trashed: Option<TrashTime>,
-    /// How often it was watched. Counting does not change the revision.
+    /// Views do not change the revision.
     #[serde(default)]
     pub views: u64,
 }

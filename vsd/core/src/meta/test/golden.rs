@@ -1,10 +1,10 @@
-//! Commands as the first release kept them. If this test fails, no log written by an earlier release can be applied any
-//! more: change the code, not the file.
+//! Commands as earlier releases stored them. If this test fails, their logs can no longer be applied: change the code,
+//! not the files.
 //!
 //! `golden/commands-v1.bin` holds entries, each preceded by its length as four little-endian bytes;
 //! `golden/commands-v2.bin` those with fields that were added since, `golden/commands-v3.bin` what came with
 //! clusters of several nodes, `golden/commands-v4.bin` what came with repair, schemes and jobs, and
-//! `golden/commands-v5.bin` what came with wishes for nodes, jobs and moves.
+//! `golden/commands-v5.bin` what came with the desired state of nodes, jobs and moves.
 
 use crate::meta::table::{
     AssetIdState, ClientId, DirSpec, JobKind, JobNote, JobRecord, JobState, LeaderTerm, OnDuplicate, Redundancy,
@@ -107,8 +107,8 @@ fn cluster_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
-/// Entries of the commands by which the cluster looks after what it keeps.
-fn keeping_entries() -> Vec<CommandEntry> {
+/// Entries of the commands for repair, schemes and jobs.
+fn repair_entries() -> Vec<CommandEntry> {
     let (asset, version, epoch, term) = (AssetId(1), Version(2), Epoch(3), LeaderTerm::new(4, NodeId(0)));
     let coded_part =
         coded(part_of("v0", 0, vec![ChunkRef { hash: content_hash(1), bytes: 10 }]), Scheme::ERASURE_CODED, 7);
@@ -151,10 +151,10 @@ fn keeping_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
-/// Entries of what operators want of nodes, jobs and moves.
-fn wishing_entries() -> Vec<CommandEntry> {
+/// Entries of the commands for the desired state of nodes, jobs and moves.
+fn node_goal_entries() -> Vec<CommandEntry> {
     let (node, job) = (NodeId(2), JobId(9));
-    let lasting = JobRecord {
+    let open = JobRecord {
         id: job,
         node: Some(node),
         asset: Some(AssetId(3)),
@@ -162,16 +162,16 @@ fn wishing_entries() -> Vec<CommandEntry> {
         log: vec![(1, JobNote::Paused), (2, JobNote::Resumed)],
         ..JobRecord::new(JobKind::Drain, JobState::Waiting, "n2 is emptied")
     };
-    let over = JobRecord { ended_ms: Some(3), ..JobRecord::new(JobKind::Remove, JobState::Cancelled, "") };
+    let ended = JobRecord { ended_ms: Some(3), ..JobRecord::new(JobKind::Remove, JobState::Cancelled, "") };
     let mut commands = vec![
         Command::NodeRemove { node, layout: None, lost: true, job: Some(job) },
         Command::MovesStop { epoch: Epoch(4) },
         Command::MovesStart,
     ];
-    let wishes = [DesiredState::In, DesiredState::Draining, DesiredState::Out];
-    commands.extend(wishes.map(|wish| Command::NodeSetDesiredState { node, wish }));
+    let states = [DesiredState::In, DesiredState::Draining, DesiredState::Out];
+    commands.extend(states.map(|desired_state| Command::NodeSetDesiredState { node, desired_state }));
     commands.extend([JobAction::Cancel, JobAction::Retry].map(|action| Command::JobControl { job, action }));
-    commands.extend([lasting, over].map(|job| Command::JobPut { job, term: LeaderTerm::new(5, NodeId(0)) }));
+    commands.extend([open, ended].map(|job| Command::JobPut { job, term: LeaderTerm::new(5, NodeId(0)) }));
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
@@ -179,7 +179,7 @@ fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
     let mut entries = Vec::new();
     while let Some((length, rest)) = bytes.split_first_chunk() {
         let (entry, rest) = rest.split_at(u32::from_le_bytes(*length) as usize);
-        entries.push(codec::decode(entry).expect("an entry of the first release reads back"));
+        entries.push(codec::decode(entry).expect("an earlier release stored it"));
         bytes = rest;
     }
     entries
@@ -187,22 +187,22 @@ fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
 
 #[test]
 fn commands_of_all_releases_still_decode() {
-    let kept = unframed(include_bytes!("../golden/commands-v1.bin"));
-    assert_eq!(kept, entries());
+    let first = unframed(include_bytes!("../golden/commands-v1.bin"));
+    assert_eq!(first, entries());
     assert_eq!(unframed(include_bytes!("../golden/commands-v2.bin")), later_entries());
     assert_eq!(unframed(include_bytes!("../golden/commands-v3.bin")), cluster_entries());
-    assert_eq!(unframed(include_bytes!("../golden/commands-v4.bin")), keeping_entries());
-    assert_eq!(unframed(include_bytes!("../golden/commands-v5.bin")), wishing_entries());
+    assert_eq!(unframed(include_bytes!("../golden/commands-v4.bin")), repair_entries());
+    assert_eq!(unframed(include_bytes!("../golden/commands-v5.bin")), node_goal_entries());
 }
 
 #[test]
 fn commands_of_the_first_release_still_apply() {
-    let mut world = TestMeta::default();
+    let mut meta = TestMeta::default();
     for entry in unframed(include_bytes!("../golden/commands-v1.bin")) {
-        let response = world.apply_entry(entry.clone());
+        let response = meta.apply_entry(entry.clone());
         assert!(!matches!(response, Response::Rejected(_)), "{entry:?}: {response:?}");
     }
-    let view = world.view();
+    let view = meta.view();
     assert_eq!(view.videos(None, 9), Ok(vec![]), "the last of them purges what was listed");
     assert_eq!(
         [1, 3, 4].map(|id| view.asset_id_state(AssetId(id))),
@@ -266,16 +266,17 @@ impl<'de> Visitor<'de> for TextVisitor {
     }
 }
 
-/// Builds that word something differently have to store the same: the only sentences in the state are those of commands.
+/// Builds that word something differently have to store the same: the only sentences in the state are those of
+/// commands.
 #[test]
 fn no_sentence_is_stored_that_no_command_has() {
     let client = ClientId(Uuid::from_u128(10));
     let node_jobs = [DesiredState::Out, DesiredState::In, DesiredState::Draining]
-        .map(|wish| Command::NodeSetDesiredState { node: NodeId(3), wish });
+        .map(|desired_state| Command::NodeSetDesiredState { node: NodeId(3), desired_state });
     let lost = Command::NodeRemove { node: NodeId(3), layout: None, lost: true, job: None };
     let actions = [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
     let job_actions = (1..9).flat_map(|job| actions.map(|action| Command::JobControl { job: JobId(job), action }));
-    let commands = [entries(), later_entries(), cluster_entries(), keeping_entries(), wishing_entries()]
+    let commands = [entries(), later_entries(), cluster_entries(), repair_entries(), node_goal_entries()]
         .concat()
         .into_iter()
         .map(|entry| entry.command)
@@ -284,21 +285,21 @@ fn no_sentence_is_stored_that_no_command_has() {
         .chain(job_actions)
         .chain([lost]);
 
-    let (mut world, mut known, mut rejections) = (TestMeta::new(), BTreeSet::new(), 0);
+    let (mut meta, mut known, mut rejections) = (TestMeta::new(), BTreeSet::new(), 0);
     known.extend(decode_texts(&codec::encode(&bootstrap())));
-    world.run(Command::ClientOpen { client });
+    meta.run(Command::ClientOpen { client });
     for (seq, command) in (1..).zip(commands) {
         known.extend(decode_texts(&codec::encode(&command)));
-        let response = world.apply_entry(CommandEntry { wall_ms: seq, client: Some((client, seq)), command });
+        let response = meta.apply_entry(CommandEntry { wall_ms: seq, client: Some((client, seq)), command });
         rejections += usize::from(matches!(response, Response::Rejected(_)));
         // parts of manifests are not in this form: their bytes are those of commands
-        for (_, value) in world.tables.iter().filter(|(key, _)| key[0] != Parts::TAG) {
+        for (_, value) in meta.tables.iter().filter(|(key, _)| key[0] != Parts::TAG) {
             let own: Vec<_> =
                 decode_texts(value).difference(&known).filter(|text| text.contains(' ')).cloned().collect();
             assert!(own.is_empty(), "{own:?} after {response:?}");
         }
     }
-    let logs = world.view().jobs(None, 99).expect("readable").into_iter().map(|job| job.log.len()).sum::<usize>();
+    let logs = meta.view().jobs(None, 99).expect("readable").into_iter().map(|job| job.log.len()).sum::<usize>();
     assert!(rejections > 20 && logs > 5, "{rejections} rejections and {logs} lines in logs of jobs were looked at");
 }
 

@@ -1,4 +1,4 @@
-//! What holds of every state that commands can lead to, as predicates over tables.
+//! Invariants of every state, as checks of the tables.
 
 use crate::meta::table::{AssetIdState, AssetRecord, AssetState, JobKind, JobState, UploadPhase, VideoRecord};
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,14 +30,14 @@ pub(crate) fn check(tables: &MemKvStore) {
     every_record_and_part_can_be_read(tables);
     a_listed_video_shows_a_live_asset(&assets, &videos);
     a_live_asset_is_shown_and_has_every_part(tables, &assets, &videos);
-    the_bytes_index_names_live_assets(tables, &assets);
+    the_content_index_names_live_assets(tables, &assets);
     uses_of_epochs_are_counted(tables, &assets);
     every_epoch_that_an_asset_needs_is_kept(tables, &assets);
     indexes_of_videos_are_exact(tables, &videos);
     a_pending_version_comes_after_a_finished_one(&assets);
-    displaced_members_are_counted(tables, &assets);
-    leftovers_will_be_cleaned(tables, &assets);
-    jobs_of_nodes_go_with_their_wishes(tables);
+    misplaced_replicas_are_counted(tables, &assets);
+    leftovers_have_a_cleanup(tables, &assets);
+    jobs_of_nodes_follow_their_desired_state(tables);
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
         Ok(all::<Clients>(tables).iter().filter(|(_, session)| !session.is_closed()).count() as u64 + 1),
@@ -51,8 +51,8 @@ pub(crate) fn check(tables: &MemKvStore) {
 }
 
 fn every_record_and_part_can_be_read(tables: &MemKvStore) {
-    let records = check_metadata(tables, &mut |flaw| panic!("{flaw}"), &mut |_, _| {});
-    assert_eq!(records, Ok(tables.iter().count() as u64), "the check of the state sees all of it and likes it");
+    let records = check_metadata(tables, &mut |issue| panic!("{issue}"), &mut |_, _| {});
+    assert_eq!(records, Ok(tables.iter().count() as u64), "the check of the state reads every record");
 }
 
 fn a_listed_video_shows_a_live_asset(assets: &BTreeMap<AssetId, AssetRecord>, videos: &[(VideoId, VideoRecord)]) {
@@ -68,11 +68,11 @@ fn a_live_asset_is_shown_and_has_every_part(
     videos: &[(VideoId, VideoRecord)],
 ) {
     for asset in assets.values().filter(|asset| asset.state == AssetState::Live) {
-        assert!(videos.iter().any(|(_, video)| video.asset == asset.id), "{} is live and shown by none", asset.id);
+        assert!(videos.iter().any(|(_, video)| video.asset == asset.id), "{} is live without a video", asset.id);
         for track in &asset.tracks {
             for (no, named) in (0..).zip(&track.parts) {
                 let part = View::new(tables).part(asset.id, asset.version, track.ballot, &track.name, no);
-                let part = part.expect("readable").expect("there");
+                let part = part.expect("readable").expect("stored");
                 assert_eq!(Hash::of(&part), named.hash, "part {no} of {} of {}", track.name, asset.id);
                 let part = Part::decode(&part).expect("a part");
                 let data: usize = part.groups(asset.id, asset.scheme).map(|group| group.data_count).sum();
@@ -83,14 +83,14 @@ fn a_live_asset_is_shown_and_has_every_part(
     }
 }
 
-fn the_bytes_index_names_live_assets(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn the_content_index_names_live_assets(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
     let named: BTreeMap<_, _> = all::<Dedup>(tables).into_iter().collect();
     let live: BTreeMap<_, _> = assets
         .values()
         .filter(|asset| asset.state == AssetState::Live)
         .filter_map(|asset| Some((dedup_key(&asset.sha256?, &asset.options), asset.id)))
         .collect();
-    assert_eq!(named, live, "the same bytes are live once, and found");
+    assert_eq!(named, live, "each content has one live asset, and the index finds it");
 }
 
 fn uses_of_epochs_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
@@ -119,23 +119,23 @@ fn every_epoch_that_an_asset_needs_is_kept(tables: &MemKvStore, assets: &BTreeMa
     let mut expected = oldest;
     for (&epoch, layout) in layouts.range(oldest..) {
         let begins_incarnation = epoch != oldest && epoch.0.is_multiple_of(1 << counters::INCARNATION_BIT);
-        assert!(epoch == expected || begins_incarnation, "{expected} is needed and forgotten");
+        assert!(epoch == expected || begins_incarnation, "{expected} is needed and was removed");
         expected = epoch.next();
         assert_eq!((layout.epoch, layout.check(), layout.slots().len()), (epoch, Ok(()), SLOTS));
         for node in layout.nodes.iter().filter(|_| used.contains(&epoch)) {
             let record = &nodes[&node.id];
-            let is_gone = record.removed && !record.lost;
+            let is_removed = record.removed && !record.lost;
             assert!(
-                !is_gone || !may_hold_chunks(layout, node.id),
-                "{} is gone and may hold chunks by {epoch}",
+                !is_removed || !may_hold_chunks(layout, node.id),
+                "{} was removed and may hold chunks by {epoch}",
                 node.id
             );
         }
     }
-    assert_eq!(expected, current.next(), "the current layout is kept");
+    assert_eq!(expected, current.next(), "the current layout is stored");
 }
 
-pub(crate) fn jobs_of_nodes_go_with_their_wishes(tables: &MemKvStore) {
+pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
     let jobs = all::<Jobs>(tables);
     for (id, node) in all::<Nodes>(tables) {
         let open = |kind| {
@@ -146,12 +146,12 @@ pub(crate) fn jobs_of_nodes_go_with_their_wishes(tables: &MemKvStore) {
         assert!(drains.len() <= 1 && removals.len() <= 1, "{id} has a job twice");
         assert!(
             drains.is_empty() || (!node.removed && node.desired_state != DesiredState::In),
-            "nobody wants {id} drained"
+            "{id} is drained without need"
         );
         assert_eq!(
             !removals.is_empty(),
             !node.removed && node.desired_state == DesiredState::Out,
-            "{id} is to be removed, or not"
+            "{id} has a remove job exactly while it is being removed"
         );
         let begun = removals.iter().any(|job| job.state == JobState::Running);
         assert!(!begun || drains.is_empty(), "{id} is removed before it is drained");
@@ -172,15 +172,15 @@ fn a_pending_version_comes_after_a_finished_one(assets: &BTreeMap<AssetId, Asset
         let Some(pending) = asset.pending else { continue };
         assert!(asset.is_finished(), "{} is finished", asset.id);
         assert!(asset.version < pending.version && asset.placement_epoch <= pending.epoch);
-        assert_eq!(pending.version, asset.highest_version, "the number is the last one given out");
+        assert_eq!(pending.version, asset.highest_version, "it has the highest number");
     }
 }
 
-fn displaced_members_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn misplaced_replicas_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
     let mut counted: BTreeMap<AssetId, (u64, u64)> = BTreeMap::new();
-    for ((asset, _, _, holder), ()) in all::<MisplacedRows>(tables) {
-        let (stand_ins, owed) = counted.entry(asset).or_default();
-        *if holder == NodeId(0) { owed } else { stand_ins } += 1;
+    for ((asset, _, _, handoff), ()) in all::<MisplacedRows>(tables) {
+        let (handoffs, missing) = counted.entry(asset).or_default();
+        *if handoff == NodeId(0) { missing } else { handoffs } += 1;
     }
     for asset in assets.values() {
         let rows = counted.remove(&asset.id).unwrap_or_default();
@@ -189,22 +189,22 @@ fn displaced_members_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId,
         assert!(rows == record || (left && record == (0, 0)), "{}: {rows:?} and {record:?}", asset.id);
         assert_eq!(asset.missing_bytes, 10 * asset.missing_replicas);
     }
-    assert_eq!(counted, BTreeMap::new(), "rows of forgotten assets");
+    assert_eq!(counted, BTreeMap::new(), "rows of removed assets");
 }
 
-fn leftovers_will_be_cleaned(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn leftovers_have_a_cleanup(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
     let cleanups: BTreeSet<_> = all::<Cleanup>(tables).into_iter().map(|(id, _)| id).collect();
     for (id, asset) in assets.iter().filter(|(id, _)| !cleanups.contains(id)) {
-        assert_ne!(asset.state, AssetState::Dead, "{id} is dead for ever");
+        assert_ne!(asset.state, AssetState::Dead, "{id} is dead without a cleanup");
     }
     for ((asset, version, ballot, name, no), _) in all::<Parts>(tables) {
         let record = &assets[&asset];
         let is_needed = !record.is_finished() || needs(record, version, ballot, &name, no);
-        assert!(is_needed || cleanups.contains(&asset), "part {no} of {name} of {version} of {asset} is left");
+        assert!(is_needed || cleanups.contains(&asset), "part {no} of {name} of {version} of {asset} is left over");
     }
 }
 
-/// Whether a part is named by a track, or may be by one of the pending version.
+/// Whether a track names the part, or one of the pending version may.
 fn needs(asset: &AssetRecord, version: Version, ballot: Ballot, name: &str, no: u32) -> bool {
     let named = |track: &Track| {
         track.name == name && track.ballot == ballot && usize::try_from(no).is_ok_and(|no| no < track.parts.len())
@@ -213,7 +213,7 @@ fn needs(asset: &AssetRecord, version: Version, ballot: Ballot, name: &str, no: 
         || asset.pending.is_some_and(|pending| pending.version == version)
 }
 
-/// How far assets came: forward only.
+/// The states of assets as numbers, which only grow.
 pub(crate) fn fates(tables: &MemKvStore, upto: u64) -> Vec<u8> {
     let rank = |fate| match fate {
         AssetIdState::Unallocated => 0,
@@ -225,14 +225,13 @@ pub(crate) fn fates(tables: &MemKvStore, upto: u64) -> Vec<u8> {
     (1..=upto).map(|id| rank(View::new(tables).asset_id_state(AssetId(id)).expect("readable"))).collect()
 }
 
-/// Once everything that ages has aged: no record of a dead asset, no part that no track names, no session, no upload
-/// but those that wait for their tracks.
+/// Checks the state after everything has expired: only live assets, their parts and unfinished uploads are left.
 pub(crate) fn nothing_is_left(tables: &MemKvStore) {
     let assets: BTreeMap<_, _> = all::<Assets>(tables).into_iter().collect();
     assert!(assets.values().all(|asset| asset.state == AssetState::Live), "only live assets are left");
     assert!(all::<Cleanup>(tables).is_empty(), "nothing is left to clean");
-    assert!(all::<Clients>(tables).is_empty(), "silent sessions are closed");
+    assert!(all::<Clients>(tables).is_empty(), "sessions have expired");
     for (id, upload) in all::<Uploads>(tables) {
-        assert!(matches!(upload.phase, UploadPhase::Stored { .. }), "upload {id} is over and forgotten");
+        assert!(matches!(upload.phase, UploadPhase::Stored { .. }), "upload {id} has ended and should be removed");
     }
 }

@@ -3,14 +3,14 @@
 use crate::meta::table::{JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobRecord, JobState, LeaderTerm, Response};
 use vs_core::id::JobId;
 
-use super::{keeping::job, *};
+use super::{leader::job, *};
 
-fn put(world: &mut TestMeta, job: JobRecord) -> Response {
-    world.run(Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) })
+fn put(meta: &mut TestMeta, job: JobRecord) -> Response {
+    meta.run(Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) })
 }
 
-fn control(world: &mut TestMeta, id: u64, action: JobAction) -> Response {
-    world.run(Command::JobControl { job: JobId(id), action })
+fn control(meta: &mut TestMeta, id: u64, action: JobAction) -> Response {
+    meta.run(Command::JobControl { job: JobId(id), action })
 }
 
 fn now(id: u64, state: JobState) -> Response {
@@ -19,53 +19,57 @@ fn now(id: u64, state: JobState) -> Response {
 
 #[test]
 fn only_operators_pause_jobs_and_a_job_ends_once() {
-    let mut world = TestMeta::new();
-    assert_eq!(put(&mut world, job(0, JobState::Running)), now(1, JobState::Running));
-    assert_eq!(control(&mut world, 1, JobAction::Pause), now(1, JobState::Paused));
-    assert_eq!(put(&mut world, job(1, JobState::Running)), now(1, JobState::Paused), "the executor is told");
-    let record = world.view().job(JobId(1)).expect("readable").expect("known");
+    let mut meta = TestMeta::new();
+    assert_eq!(put(&mut meta, job(0, JobState::Running)), now(1, JobState::Running));
+    assert_eq!(control(&mut meta, 1, JobAction::Pause), now(1, JobState::Paused));
+    assert_eq!(
+        put(&mut meta, job(1, JobState::Running)),
+        now(1, JobState::Paused),
+        "the answer says that it is paused"
+    );
+    let record = meta.view().job(JobId(1)).expect("readable").expect("known");
     assert_eq!((record.chunks_done, record.state, record.ended_ms), (1, JobState::Paused, None));
-    assert!(record.began_ms > 0 && record.began_ms < record.updated_ms, "stamped by the log");
-    assert_eq!(control(&mut world, 1, JobAction::Resume), now(1, JobState::Running));
-    assert_eq!(put(&mut world, job(1, JobState::Paused)), now(1, JobState::Running), "what it heard before");
-    assert_eq!(put(&mut world, job(1, JobState::Done)), now(1, JobState::Done));
-    assert_eq!(put(&mut world, job(1, JobState::Done)), now(1, JobState::Done), "a retry");
-    assert!(world.view().job(JobId(1)).expect("readable").expect("known").ended_ms.is_some());
-    for over in [JobState::Running, JobState::Failed] {
-        assert_eq!(code(&put(&mut world, job(1, over))), Some(ErrorCode::Conflict));
+    assert!(record.began_ms > 0 && record.began_ms < record.updated_ms, "set when the commands are applied");
+    assert_eq!(control(&mut meta, 1, JobAction::Resume), now(1, JobState::Running));
+    assert_eq!(put(&mut meta, job(1, JobState::Paused)), now(1, JobState::Running), "only operators pause jobs");
+    assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done));
+    assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done), "a retry");
+    assert!(meta.view().job(JobId(1)).expect("readable").expect("known").ended_ms.is_some());
+    for state in [JobState::Running, JobState::Failed] {
+        assert_eq!(code(&put(&mut meta, job(1, state))), Some(ErrorCode::Conflict));
     }
-    assert_eq!(code(&control(&mut world, 1, JobAction::Pause)), Some(ErrorCode::Conflict));
-    assert_eq!(code(&control(&mut world, 2, JobAction::Pause)), Some(ErrorCode::NotFound));
-    assert_eq!(code(&put(&mut world, job(2, JobState::Running))), Some(ErrorCode::NotFound));
+    assert_eq!(code(&control(&mut meta, 1, JobAction::Pause)), Some(ErrorCode::Conflict));
+    assert_eq!(code(&control(&mut meta, 2, JobAction::Pause)), Some(ErrorCode::NotFound));
+    assert_eq!(code(&put(&mut meta, job(2, JobState::Running))), Some(ErrorCode::NotFound));
     let long = JobRecord { description: "x".repeat(501), ..job(0, JobState::Running) };
-    assert_eq!(code(&put(&mut world, long)), Some(ErrorCode::Invalid));
+    assert_eq!(code(&put(&mut meta, long)), Some(ErrorCode::Invalid));
 }
 
 #[test]
 fn open_jobs_and_the_newest_ended_ones_are_kept() {
-    let mut world = TestMeta::new();
-    put(&mut world, job(0, JobState::Running));
+    let mut meta = TestMeta::new();
+    put(&mut meta, job(0, JobState::Running));
     for _ in 0..JOBS_ENDED_MAX + 5 {
-        put(&mut world, job(0, JobState::Failed));
+        put(&mut meta, job(0, JobState::Failed));
     }
-    let ids: Vec<_> = world.view().jobs(None, 1_000).expect("readable").iter().map(|job| job.id.0).collect();
+    let ids: Vec<_> = meta.view().jobs(None, 1_000).expect("readable").iter().map(|job| job.id.0).collect();
     assert_eq!((ids.len(), ids[0], ids[1]), (JOBS_ENDED_MAX + 1, 1, 7));
-    assert_eq!(world.view().jobs(Some(JobId(1)), 1).map(|jobs| jobs[0].id), Ok(JobId(7)));
+    assert_eq!(meta.view().jobs(Some(JobId(1)), 1).map(|jobs| jobs[0].id), Ok(JobId(7)));
     for _ in 1..JOBS_OPEN_MAX {
-        put(&mut world, job(0, JobState::Running));
+        put(&mut meta, job(0, JobState::Running));
     }
-    assert_eq!(code(&put(&mut world, job(0, JobState::Running))), Some(ErrorCode::Busy));
+    assert_eq!(code(&put(&mut meta, job(0, JobState::Running))), Some(ErrorCode::Busy));
 }
 
 #[test]
 fn commands_of_a_replaced_leader_are_fenced() {
-    let mut world = TestMeta::of(5);
-    let asset = world.upload(1, 1);
-    put(&mut world, job(0, JobState::Running));
-    world.set_layout(&[2, 3, 4, 5, 1]);
+    let mut meta = TestMeta::of(5);
+    let asset = meta.upload(1, 1);
+    put(&mut meta, job(0, JobState::Running));
+    meta.set_layout(&[2, 3, 4, 5, 1]);
     let epoch = Epoch(3);
-    world.run(Command::Tick { term: LeaderTerm::new(7, NodeId(2)), elapsed_ms: 1 });
-    let before = world.tables.clone();
+    meta.run(Command::Tick { term: LeaderTerm::new(7, NodeId(2)), elapsed_ms: 1 });
+    let before = meta.tables.clone();
     let (version, next) = (Version(1), Version(2));
     let commands = |term| {
         let term = LeaderTerm::new(7, NodeId(term));
@@ -79,10 +83,10 @@ fn commands_of_a_replaced_leader_are_fenced() {
         ]
     };
     for command in commands(1).into_iter().chain(commands(3)) {
-        assert_eq!(code(&world.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
+        assert_eq!(code(&meta.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
     }
-    assert_eq!(world.tables, before);
+    assert_eq!(meta.tables, before);
     for command in commands(2) {
-        assert_ne!(code(&world.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
+        assert_ne!(code(&meta.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
     }
 }

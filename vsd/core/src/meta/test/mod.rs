@@ -3,13 +3,13 @@
 pub(crate) mod golden;
 pub(crate) mod invariant;
 pub(crate) mod jobs;
-pub(crate) mod keeping;
+pub(crate) mod leader;
+pub(crate) mod node_goals;
 pub(crate) mod nodes;
-pub(crate) mod placing;
+pub(crate) mod placement;
 pub(crate) mod random;
 pub(crate) mod rules;
 pub(crate) mod versions;
-pub(crate) mod wishes;
 
 use crate::meta::apply::apply;
 use crate::meta::apply::is_housekeeping_due;
@@ -40,10 +40,10 @@ pub(crate) struct TestMeta {
 impl TestMeta {
     /// One that is bootstrapped.
     pub(crate) fn new() -> Self {
-        let mut world = Self::default();
+        let mut meta = Self::default();
         let node = Response::Node { node: NodeId(1), dirs: vec![vs_core::id::DirId(1)] };
-        assert_eq!(world.run(bootstrap()), node);
-        world
+        assert_eq!(meta.run(bootstrap()), node);
+        meta
     }
 
     pub(crate) fn run(&mut self, command: Command) -> Response {
@@ -87,7 +87,7 @@ impl TestMeta {
 
 pub(crate) fn code(response: &Response) -> Option<ErrorCode> {
     match response {
-        Response::Rejected(refused) | Response::UploadFailed(refused) => Some(refused.code),
+        Response::Rejected(rejection) | Response::UploadFailed(rejection) => Some(rejection.code),
         _ => None,
     }
 }
@@ -105,7 +105,7 @@ pub(crate) fn join(key: u8) -> Command {
     Command::NodeJoin { key: Uuid::from_u128(key.into()), spec: spec() }
 }
 
-/// A node that nothing depends on goes.
+/// Removes a node without needed chunks.
 pub(crate) fn removal(node: u64) -> Command {
     Command::NodeRemove { node: NodeId(node), layout: None, lost: false, job: None }
 }
@@ -118,10 +118,10 @@ pub(crate) fn layout(epoch: Epoch, ids: &[NodeId], slots: usize) -> Layout {
     Layout::new(epoch, ids.iter().map(node).collect(), vec![all; slots]).expect("valid")
 }
 
-/// The same of nodes as their operators want them: those that are not `In` have no slots, unless none is.
+/// The same by the desired state of nodes: those that are not `In` have no slots, unless none is `In`.
 pub(crate) fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> Layout {
-    let wish = |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
-    let node = |node: LayoutNode| LayoutNode { desired_state: wish(node.id), ..node };
+    let state = |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
+    let node = |node: LayoutNode| LayoutNode { desired_state: state(node.id), ..node };
     let nodes: Vec<_> = layout(epoch, ids, 1).nodes.into_iter().map(node).collect();
     let stays = |at: &u16| nodes[usize::from(*at)].desired_state == DesiredState::In;
     let all = (0..).zip(&nodes).map(|(at, _)| at);
@@ -171,7 +171,8 @@ pub(crate) fn begin(n: u8) -> UploadBegin {
     }
 }
 
-/// The part numbered `no` of a track whose bytes are all `content`, one segment of one chunk, which owes one member.
+/// The part numbered `no` of a track whose bytes are all `content`, one segment of one chunk, of which one replica is
+/// missing.
 pub(crate) fn part(track: &str, no: u32, content: u8) -> Part {
     let chunk = Hash::of(&[content; 10]);
     Part {
@@ -192,7 +193,7 @@ pub(crate) fn part_of(track: &str, no: u32, chunks: Vec<ChunkRef>) -> Part {
     }
 }
 
-/// The part with what a scheme wants it to have.
+/// The part with the parity of a scheme.
 pub(crate) fn coded(mut part: Part, scheme: Scheme, first_stripe: u64) -> Part {
     let chunks: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).collect();
     let parity = |(stripe, data): (u64, &[&ChunkRef])| {
@@ -264,7 +265,7 @@ impl TestMeta {
         }
     }
 
-    /// Receives and stores the original; answers what the last command was told.
+    /// Receives and stores the original; returns the last answer.
     pub(crate) fn store_original(&mut self, n: u8, asset: AssetId, ballot: Ballot, content: u8) -> Response {
         let sha256 = content_hash(content);
         let received = Command::UploadReceived { upload: upload_id(n), ballot, sha256, bytes: ORIGINAL_BYTES };
@@ -296,14 +297,14 @@ impl TestMeta {
 impl TestMeta {
     /// One of this many nodes, with a layout of all of them.
     pub(crate) fn of(nodes: u8) -> Self {
-        let mut world = Self::new();
+        let mut meta = Self::new();
         for key in 2..=nodes {
-            world.run(join(key));
+            meta.run(join(key));
         }
         if nodes > 1 {
-            world.set_layout(&(1..=u64::from(nodes)).collect::<Vec<_>>());
+            meta.set_layout(&(1..=u64::from(nodes)).collect::<Vec<_>>());
         }
-        world
+        meta
     }
 
     /// Makes a layout of these nodes the next one.
@@ -318,7 +319,7 @@ impl TestMeta {
     }
 }
 
-/// What an executor would write to keep an asset by another scheme: the parts, and the tracks that name them.
+/// The parts and tracks of an asset in another scheme.
 pub(crate) fn rewritten(view: View<'_>, asset: &AssetRecord, scheme: Scheme) -> (Vec<Part>, Vec<Track>) {
     let mut parts: Vec<Part> = Vec::new();
     for part in view.parts_of(asset) {

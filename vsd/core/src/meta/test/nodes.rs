@@ -1,4 +1,4 @@
-//! How a cluster grows, shrinks and begins anew, by example.
+//! Joining and removing nodes, layouts and incarnations, by example.
 
 use crate::meta::table::{AssetIdState, DirSpec, NodeRecord, NodeSpec, Response, Role};
 use std::collections::BTreeSet;
@@ -11,145 +11,141 @@ const ONE: NodeId = NodeId(1);
 const TWO: NodeId = NodeId(2);
 const THREE: NodeId = NodeId(3);
 
-fn joined(world: &mut TestMeta, key: u8) -> NodeId {
-    match world.run(join(key)) {
+fn joined(meta: &mut TestMeta, key: u8) -> NodeId {
+    match meta.run(join(key)) {
         Response::Node { node, .. } => node,
         other => panic!("not joined: {other:?}"),
     }
 }
 
 /// The layout of these nodes that would come next.
-fn next(world: &TestMeta, ids: &[NodeId]) -> Layout {
-    layout(world.view().current_epoch().expect("readable").expect("bootstrapped").next(), ids, SLOTS)
+fn next(meta: &TestMeta, ids: &[NodeId]) -> Layout {
+    layout(meta.view().current_epoch().expect("readable").expect("bootstrapped").next(), ids, SLOTS)
 }
 
-fn set(world: &mut TestMeta, ids: &[NodeId]) -> Response {
-    let layout = next(world, ids);
-    world.run(Command::LayoutSet { layout })
+fn set(meta: &mut TestMeta, ids: &[NodeId]) -> Response {
+    let layout = next(meta, ids);
+    meta.run(Command::LayoutSet { layout })
 }
 
-fn remove(world: &mut TestMeta, node: NodeId, ids: &[NodeId]) -> Response {
-    let layout = (!ids.is_empty()).then(|| next(world, ids));
-    world.run(Command::NodeRemove { node, layout, lost: false, job: None })
+fn remove(meta: &mut TestMeta, node: NodeId, ids: &[NodeId]) -> Response {
+    let layout = (!ids.is_empty()).then(|| next(meta, ids));
+    meta.run(Command::NodeRemove { node, layout, lost: false, job: None })
 }
 
-fn kept(world: &TestMeta) -> Vec<Epoch> {
-    world.view().layouts_since(Epoch(1), 99).expect("readable").iter().map(|layout| layout.epoch).collect()
+fn stored_epochs(meta: &TestMeta) -> Vec<Epoch> {
+    meta.view().layouts_since(Epoch(1), 99).expect("readable").iter().map(|layout| layout.epoch).collect()
 }
 
-fn record(world: &TestMeta, id: NodeId) -> NodeRecord {
-    world.view().node(id).expect("readable").expect("known")
+fn record(meta: &TestMeta, id: NodeId) -> NodeRecord {
+    meta.view().node(id).expect("readable").expect("known")
 }
 
 #[test]
 fn join_is_idempotent_and_operator_overrides_persist() {
-    let mut world = TestMeta::new();
-    assert_eq!([joined(&mut world, 7), joined(&mut world, 8), joined(&mut world, 7)], [TWO, THREE, TWO]);
-    let choose =
+    let mut meta = TestMeta::new();
+    assert_eq!([joined(&mut meta, 7), joined(&mut meta, 8), joined(&mut meta, 7)], [TWO, THREE, TWO]);
+    let set_node =
         |zone: Option<&str>, weight_milli| Command::NodeSet { node: TWO, zone: zone.map(str::to_owned), weight_milli };
-    assert_eq!((record(&world, TWO).zone(), record(&world, TWO).weight_milli()), ("default", 1_000));
-    assert_eq!(world.run(choose(Some("attic"), None)), Response::Done);
-    assert_eq!(world.run(choose(None, Some(2_500))), Response::Done);
+    assert_eq!((record(&meta, TWO).zone(), record(&meta, TWO).weight_milli()), ("default", 1_000));
+    assert_eq!(meta.run(set_node(Some("attic"), None)), Response::Done);
+    assert_eq!(meta.run(set_node(None, Some(2_500))), Response::Done);
     let spec = NodeSpec { zone: "cellar".to_owned(), ..spec() };
-    world.run(Command::NodeUpdate { node: TWO, spec, dirs: vec![] });
-    assert_eq!((record(&world, TWO).zone(), record(&world, TWO).weight_milli()), ("attic", 2_500));
+    meta.run(Command::NodeUpdate { node: TWO, spec, dirs: vec![] });
+    assert_eq!((record(&meta, TWO).zone(), record(&meta, TWO).weight_milli()), ("attic", 2_500));
     for (zone, weight_milli) in [(Some(""), None), (None, Some(0)), (None, Some(100_001))] {
-        assert_eq!(code(&world.run(choose(zone, weight_milli))), Some(ErrorCode::Invalid));
+        assert_eq!(code(&meta.run(set_node(zone, weight_milli))), Some(ErrorCode::Invalid));
     }
 }
 
 #[test]
 fn layout_must_be_the_next_epoch_with_storage_nodes_only() {
-    let mut world = TestMeta::new();
-    joined(&mut world, 2);
-    joined(&mut world, 3);
-    let before = world.tables.clone();
-    let good = next(&world, &[ONE, TWO]);
-    let mut torn = good.clone();
-    torn.nodes.truncate(1);
+    let mut meta = TestMeta::new();
+    joined(&mut meta, 2);
+    joined(&mut meta, 3);
+    let before = meta.tables.clone();
+    let good = next(&meta, &[ONE, TWO]);
+    let mut invalid = good.clone();
+    invalid.nodes.truncate(1);
     for bad in [
         layout(Epoch(1), &[ONE, TWO], SLOTS),
         layout(Epoch(3), &[ONE, TWO], SLOTS),
-        torn,
+        invalid,
         layout(Epoch(2), &[ONE, TWO], SLOTS / 2),
         layout(Epoch(2), &[], SLOTS),
         layout(Epoch(2), &[ONE, ONE], SLOTS),
         layout(Epoch(2), &[ONE, NodeId(9)], SLOTS),
     ] {
-        assert!(code(&world.run(Command::LayoutSet { layout: bad })).is_some());
+        assert!(code(&meta.run(Command::LayoutSet { layout: bad })).is_some());
     }
-    assert_eq!(world.tables, before);
+    assert_eq!(meta.tables, before);
     let spec = NodeSpec { roles: BTreeSet::from([Role::Metadata]), ..spec() };
-    world.run(Command::NodeUpdate { node: THREE, spec, dirs: vec![] });
-    assert_eq!(code(&set(&mut world, &[ONE, THREE])), Some(ErrorCode::Conflict), "it does not store");
+    meta.run(Command::NodeUpdate { node: THREE, spec, dirs: vec![] });
+    assert_eq!(code(&set(&mut meta, &[ONE, THREE])), Some(ErrorCode::Conflict), "it has no storage role");
 
-    assert_eq!(world.run(Command::LayoutSet { layout: good.clone() }), Response::Done);
-    assert_eq!(world.view().current_layout(), Ok(Some(good.clone())));
-    let set = world.tables.clone();
-    assert_eq!(world.run(Command::LayoutSet { layout: good }), Response::Done, "a repeat");
-    assert_eq!(world.tables, set);
+    assert_eq!(meta.run(Command::LayoutSet { layout: good.clone() }), Response::Done);
+    assert_eq!(meta.view().current_layout(), Ok(Some(good.clone())));
+    let set = meta.tables.clone();
+    assert_eq!(meta.run(Command::LayoutSet { layout: good }), Response::Done, "a repeat");
+    assert_eq!(meta.tables, set);
 }
 
 #[test]
 fn epochs_are_kept_from_the_oldest_one_in_use() {
-    let mut world = TestMeta::new();
-    joined(&mut world, 2);
-    world.upload(1, 1);
-    set(&mut world, &[ONE, TWO]);
-    world.upload(2, 2);
-    set(&mut world, &[TWO, ONE]);
-    assert_eq!(kept(&world), [1, 2, 3].map(Epoch));
-    world.run(Command::VideoPurge { video: video_id(2) });
-    set(&mut world, &[ONE, TWO]);
-    assert_eq!(kept(&world), [1, 2, 3, 4].map(Epoch), "the first asset may be read by any of them");
-    world.run(Command::VideoPurge { video: video_id(1) });
-    set(&mut world, &[TWO, ONE]);
-    assert_eq!(kept(&world), [5].map(Epoch));
+    let mut meta = TestMeta::new();
+    joined(&mut meta, 2);
+    meta.upload(1, 1);
+    set(&mut meta, &[ONE, TWO]);
+    meta.upload(2, 2);
+    set(&mut meta, &[TWO, ONE]);
+    assert_eq!(stored_epochs(&meta), [1, 2, 3].map(Epoch));
+    meta.run(Command::VideoPurge { video: video_id(2) });
+    set(&mut meta, &[ONE, TWO]);
+    assert_eq!(stored_epochs(&meta), [1, 2, 3, 4].map(Epoch), "the first asset may be read by any of them");
+    meta.run(Command::VideoPurge { video: video_id(1) });
+    set(&mut meta, &[TWO, ONE]);
+    assert_eq!(stored_epochs(&meta), [5].map(Epoch));
     for _ in 0..100 {
-        set(&mut world, &[ONE, TWO]);
+        set(&mut meta, &[ONE, TWO]);
     }
-    assert_eq!(kept(&world), [105].map(Epoch));
+    assert_eq!(stored_epochs(&meta), [105].map(Epoch));
 }
 
 #[test]
 fn node_that_may_hold_chunks_cannot_be_removed() {
-    let mut world = TestMeta::new();
-    let (two, three) = (joined(&mut world, 2), joined(&mut world, 3));
-    set(&mut world, &[ONE, two]);
-    let asset = world.upload(1, 1);
-    set(&mut world, &[ONE, three]);
-    set(&mut world, &[ONE]);
+    let mut meta = TestMeta::new();
+    let (two, three) = (joined(&mut meta, 2), joined(&mut meta, 3));
+    set(&mut meta, &[ONE, two]);
+    let asset = meta.upload(1, 1);
+    set(&mut meta, &[ONE, three]);
+    set(&mut meta, &[ONE]);
     for node in [ONE, two] {
-        assert_eq!(
-            code(&remove(&mut world, node, &[])),
-            Some(ErrorCode::Conflict),
-            "{node} may hold chunks of {asset}"
-        );
+        assert_eq!(code(&remove(&mut meta, node, &[])), Some(ErrorCode::Conflict), "{node} may hold chunks of {asset}");
     }
-    let passing = joined(&mut world, 9);
-    set(&mut world, &[ONE, passing]);
-    set(&mut world, &[ONE]);
-    assert_eq!(code(&remove(&mut world, passing, &[])), Some(ErrorCode::Conflict), "it may stand in for an older one");
-    let fourth = joined(&mut world, 4);
-    assert_eq!(remove(&mut world, fourth, &[]), Response::Done, "it was in no layout");
-    world.run(Command::VideoPurge { video: video_id(1) });
-    for node in [two, passing] {
-        assert_eq!(remove(&mut world, node, &[]), Response::Done, "nobody needs what it may hold");
-    }
-
-    assert_eq!(code(&remove(&mut world, ONE, &[])), Some(ErrorCode::Conflict), "the current layout lists it");
-    assert_eq!(code(&remove(&mut world, ONE, &[ONE, three])), Some(ErrorCode::Conflict), "the next one lists it too");
-    assert_eq!(code(&remove(&mut world, ONE, &[two])), Some(ErrorCode::Conflict), "the next one lists a removed node");
-    assert_eq!(remove(&mut world, ONE, &[three]), Response::Done);
-    assert_eq!(remove(&mut world, ONE, &[]), Response::Done, "a repeat");
+    let short_lived = joined(&mut meta, 9);
+    set(&mut meta, &[ONE, short_lived]);
+    set(&mut meta, &[ONE]);
     assert_eq!(
-        code(&remove(&mut world, three, &[])),
+        code(&remove(&mut meta, short_lived, &[])),
         Some(ErrorCode::Conflict),
-        "the last one that keeps the metadata"
+        "it may be a handoff node of an older epoch"
     );
-    assert_eq!(code(&remove(&mut world, NodeId(99), &[])), Some(ErrorCode::NotFound));
+    let fourth = joined(&mut meta, 4);
+    assert_eq!(remove(&mut meta, fourth, &[]), Response::Done, "it was in no layout");
+    meta.run(Command::VideoPurge { video: video_id(1) });
+    for node in [two, short_lived] {
+        assert_eq!(remove(&mut meta, node, &[]), Response::Done, "the chunks on it are not needed");
+    }
 
-    let removed: Vec<_> = world.view().nodes(None, 9).expect("readable").iter().map(|node| node.removed).collect();
+    assert_eq!(code(&remove(&mut meta, ONE, &[])), Some(ErrorCode::Conflict), "the current layout lists it");
+    assert_eq!(code(&remove(&mut meta, ONE, &[ONE, three])), Some(ErrorCode::Conflict), "the next one lists it too");
+    assert_eq!(code(&remove(&mut meta, ONE, &[two])), Some(ErrorCode::Conflict), "the next one lists a removed node");
+    assert_eq!(remove(&mut meta, ONE, &[three]), Response::Done);
+    assert_eq!(remove(&mut meta, ONE, &[]), Response::Done, "a repeat");
+    assert_eq!(code(&remove(&mut meta, three, &[])), Some(ErrorCode::Conflict), "the last metadata node");
+    assert_eq!(code(&remove(&mut meta, NodeId(99), &[])), Some(ErrorCode::NotFound));
+
+    let removed: Vec<_> = meta.view().nodes(None, 9).expect("readable").iter().map(|node| node.removed).collect();
     assert_eq!(removed, [true, true, false, true, true], "all stay listed");
     for command in [
         join(2),
@@ -158,60 +154,60 @@ fn node_that_may_hold_chunks_cannot_be_removed() {
         Command::UploadBegin(Box::new(UploadBegin { node: two, ..begin(2) })),
         bootstrap(),
     ] {
-        assert_eq!(code(&world.run(command.clone())), Some(ErrorCode::Conflict), "{command:?}");
+        assert_eq!(code(&meta.run(command.clone())), Some(ErrorCode::Conflict), "{command:?}");
     }
-    assert_eq!(joined(&mut world, 5), NodeId(6), "ids are not used again");
+    assert_eq!(joined(&mut meta, 5), NodeId(6), "ids are not used again");
 }
 
 #[test]
 fn a_mark_changes_nothing() {
-    let mut world = TestMeta::new();
-    let before = world.tables.clone();
-    assert!(matches!(world.run(Command::Mark), Response::Marked { .. }));
-    assert_eq!(world.tables, before);
+    let mut meta = TestMeta::new();
+    let before = meta.tables.clone();
+    assert!(matches!(meta.run(Command::Mark), Response::Marked { .. }));
+    assert_eq!(meta.tables, before);
 }
 
-fn begin_anew(world: &mut TestMeta) -> u64 {
-    let mut txn = Txn::new(&world.tables);
+fn next_incarnation(meta: &mut TestMeta) -> u64 {
+    let mut txn = Txn::new(&meta.tables);
     let incarnation = begin_incarnation(&mut txn, 1).expect("bootstrapped");
     let writes = txn.into_writes();
-    world.tables.write(writes);
-    invariant::check(&world.tables);
+    meta.tables.write(writes);
+    invariant::check(&meta.tables);
     incarnation
 }
 
 #[test]
 fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
-    let mut world = TestMeta::new();
-    let (live, dead) = (world.upload(1, 1), world.upload(2, 2));
-    world.run(Command::VideoPurge { video: video_id(2) });
-    world.housekeep(9);
-    let fate = |world: &TestMeta, id: u64| world.view().asset_id_state(AssetId(id)).expect("readable");
+    let mut meta = TestMeta::new();
+    let (live, dead) = (meta.upload(1, 1), meta.upload(2, 2));
+    meta.run(Command::VideoPurge { video: video_id(2) });
+    meta.housekeep(9);
+    let fate = |meta: &TestMeta, id: u64| meta.view().asset_id_state(AssetId(id)).expect("readable");
     for incarnation in 1..=2 {
         let base = incarnation << 48;
-        assert_eq!(begin_anew(&mut world), incarnation);
-        assert_eq!(world.view().current_epoch(), Ok(Some(Epoch(base))), "the layout has an epoch of its own");
-        assert_eq!(set(&mut world, &[ONE]), Response::Done);
-        assert_eq!(joined(&mut world, u8::try_from(incarnation).expect("small")), NodeId(base));
+        assert_eq!(next_incarnation(&mut meta), incarnation);
+        assert_eq!(meta.view().current_epoch(), Ok(Some(Epoch(base))), "the layout has an epoch of its own");
+        assert_eq!(set(&mut meta, &[ONE]), Response::Done);
+        assert_eq!(joined(&mut meta, u8::try_from(incarnation).expect("small")), NodeId(base));
         let dirs = (1..=2).map(|key| DirSpec { key: Uuid::from_u128(key), ..dir(incarnation) }).collect();
-        let update = world.run(Command::NodeUpdate { node: NodeId(base), spec: spec(), dirs });
+        let update = meta.run(Command::NodeUpdate { node: NodeId(base), spec: spec(), dirs });
         assert_eq!(update, Response::Node { node: NodeId(base), dirs: vec![DirId(base), DirId(base + 1)] });
         let n = 10 + u8::try_from(incarnation).expect("small");
-        let asset = world.upload(n, n);
+        let asset = meta.upload(n, n);
         assert_eq!(asset.0 >> 48, incarnation);
-        assert_eq!([fate(&world, base), fate(&world, base + 1)], [AssetIdState::Live, AssetIdState::Unallocated]);
+        assert_eq!([fate(&meta, base), fate(&meta, base + 1)], [AssetIdState::Live, AssetIdState::Unallocated]);
     }
     assert_eq!(
-        [fate(&world, live.0), fate(&world, dead.0)],
+        [fate(&meta, live.0), fate(&meta, dead.0)],
         [AssetIdState::Live, AssetIdState::Dead],
-        "it is known of both"
+        "their state is known"
     );
     let lost = [dead.0 + 1, (1 << 48) - 1, (1 << 48) + 1, (2 << 48) - 1];
-    assert_eq!(lost.map(|id| fate(&world, id)), [AssetIdState::Unknown; 4], "others may have been given out");
-    assert_eq!(fate(&world, 3 << 48), AssetIdState::Unallocated);
-    let video = world.view().resolve("Film 1").expect("readable");
-    assert!(matches!(video, VideoMatch::One(_)), "nothing that is known is lost");
-    assert!(begin_incarnation(&mut Txn::new(&MemKvStore::default()), 1).is_err(), "there is nothing to go on with");
+    assert_eq!(lost.map(|id| fate(&meta, id)), [AssetIdState::Unknown; 4], "others may have been allocated");
+    assert_eq!(fate(&meta, 3 << 48), AssetIdState::Unallocated);
+    let video = meta.view().resolve("Film 1").expect("readable");
+    assert!(matches!(video, VideoMatch::One(_)), "known videos stay");
+    assert!(begin_incarnation(&mut Txn::new(&MemKvStore::default()), 1).is_err(), "there is no cluster");
 }
 
 fn dir(n: u64) -> DirSpec {

@@ -10,9 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::{collection::vec, prelude::*};
 use vs_core::id::DirId;
 
-use super::{invariant, keeping, wishes, *};
+use super::{invariant, leader, node_goals, *};
 
-/// What is done next. Small ranges, so that uploads meet; most of what it names exists, some does not.
+/// A random command. Ranges are small, so that uploads collide; most of the ids exist, some do not.
 #[derive(Clone, Debug)]
 enum Act {
     Begin { n: u8, on_duplicate: OnDuplicate, keep_original: bool, offered: Option<u8>, redundancy: Redundancy },
@@ -38,9 +38,9 @@ enum Act {
     Choose { node: u64, zone: Option<u8>, weight_milli: Option<u32> },
     Layout { nodes: Vec<u64>, behind: u64 },
     Remove { node: u64, layout: Option<Vec<u64>>, lost: bool },
-    Wish { node: u64, wish: DesiredState },
+    DesiredState { node: u64, state: DesiredState },
     Roles { node: u64, roles: BTreeSet<Role> },
-    Keep(keeping::LeaderAct),
+    Leader(leader::LeaderAct),
 }
 
 pub(crate) const UPLOADS: u8 = 5;
@@ -94,14 +94,14 @@ fn act() -> impl Strategy<Value = Act> {
         3 => (node(), proptest::option::of(nodes()), prop::bool::weighted(0.3))
             .prop_map(|(node, layout, lost)| Act::Remove { node, layout, lost }),
         4 => (node(), prop::sample::select(vec![DesiredState::In, DesiredState::Draining, DesiredState::Out]))
-            .prop_map(|(node, wish)| Act::Wish { node, wish }),
+            .prop_map(|(node, state)| Act::DesiredState { node, state }),
         1 => (2u64..=4, prop::sample::subsequence(Role::ALL.to_vec(), 0..=3))
             .prop_map(|(node, roles)| Act::Roles { node, roles: roles.into_iter().collect() }),
-        12 => keeping::keep().prop_map(Act::Keep),
+        12 => leader::leader_act().prop_map(Act::Leader),
     ]
 }
 
-/// The commands of an act, given the state it meets, and the ballot they are written under.
+/// The commands of an act in this state.
 fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
     let upload = |n: u8| view.upload(upload_id(n)).expect("readable");
     let ballot = |n: u8, behind: u64| Ballot(upload(n).map_or(1, |upload| upload.ballot.0).wrapping_sub(behind));
@@ -134,7 +134,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Take { n } => Command::UploadTakeOver { upload: upload_id(n), node: NodeId(1) },
         Act::Renew { n, behind } => Command::LeaseRenew { upload: upload_id(n), ballot: ballot(n, behind) },
         Act::Fail { n, behind } => {
-            let (code, reason) = ("VS-E0102".to_owned(), "no film".to_owned());
+            let (code, reason) = ("VS-E0102".to_owned(), "no video".to_owned());
             Command::UploadFail { upload: upload_id(n), ballot: ballot(n, behind), code, reason }
         }
         Act::Abort { n } => Command::UploadAbort { upload: upload_id(n) },
@@ -173,18 +173,18 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             let layout = layout.map(|nodes| layout_of(view, &nodes, 0));
             Command::NodeRemove { node: NodeId(node), layout, lost, job: None }
         }
-        Act::Wish { node, wish } => Command::NodeSetDesiredState { node: NodeId(node), wish },
+        Act::DesiredState { node, state } => Command::NodeSetDesiredState { node: NodeId(node), desired_state: state },
         Act::Roles { node, roles } => {
             Command::NodeUpdate { node: NodeId(node), spec: NodeSpec { roles, ..spec() }, dirs: vec![] }
         }
         Act::Whole { n, content } => return whole_upload(view, n, content, asset(n), ballot(n, 0)),
-        Act::Keep(keep) => return keeping::commands(view, &keep),
+        Act::Leader(act) => return leader::commands(view, &act),
     };
     vec![one]
 }
 
-/// A part as the asset's scheme and layout want it: of content 1 its first place misses it, and of content 2 the last
-/// one when a node is free to stand in.
+/// A part that fits the asset's scheme and layout. With content 1 its first replica is missing, and with content 2 the
+/// last one is on a handoff node, if one is free.
 fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, content: u8) -> Part {
     let mut part = Part { misplaced: vec![], ..part(name, no, content) };
     let Some(asset) = view.asset(asset).expect("readable") else { return part };
@@ -194,10 +194,10 @@ fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, content: u8) -> 
     let places: Vec<_> = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
     let mut nodes = layout.nodes.iter().map(|node| node.id);
     let free = nodes.find(|id| places.iter().all(|(node, _)| node != id));
-    let displaced = |(place, chunk), stand_in| MisplacedReplica { chunk, location: place, handoff: stand_in };
+    let misplaced = |(location, chunk), handoff| MisplacedReplica { chunk, location, handoff };
     part.misplaced = match free {
-        _ if content == 1 => vec![displaced(places[0], None)],
-        Some(free) => vec![displaced(places[places.len() - 1], Some(free))],
+        _ if content == 1 => vec![misplaced(places[0], None)],
+        Some(free) => vec![misplaced(places[places.len() - 1], Some(free))],
         None => vec![],
     };
     part
@@ -219,7 +219,7 @@ fn layout_of(view: View<'_>, nodes: &[u64], behind: u64) -> Layout {
     desired_layout(view, Epoch(next.0 - behind), &nodes)
 }
 
-/// What takes an upload from wherever it is to its end, unless something is in the way.
+/// The commands that complete an upload.
 fn whole_upload(view: View<'_>, n: u8, content: u8, asset: AssetId, ballot: Ballot) -> Vec<Command> {
     let sha256 = content_hash(content);
     vec![
@@ -232,7 +232,7 @@ fn whole_upload(view: View<'_>, n: u8, content: u8, asset: AssetId, ballot: Ball
     ]
 }
 
-/// The ballot a command is written under and the one its asset has granted.
+/// The ballot of a command, and the highest one of its asset.
 fn ballots(view: View<'_>, command: &Command) -> Option<(Ballot, Ballot)> {
     let of_upload = |upload: &UploadId| view.upload(*upload).expect("readable").map(|upload| upload.ballot);
     match command {
@@ -248,35 +248,36 @@ fn ballots(view: View<'_>, command: &Command) -> Option<(Ballot, Ballot)> {
     }
 }
 
-/// Runs one command and checks what must hold of the step itself.
-fn step(world: &mut TestMeta, command: &Command, given_out: &mut BTreeSet<DirId>) {
-    let before = world.tables.clone();
-    let ballots = ballots(world.view(), command);
-    let now = world.view().cluster_time().expect("readable");
-    let fates = invariant::fates(&world.tables, 100);
-    let (kept, wished) = (keeping::kept(&world.tables), wishes::node_job_snapshot(&world.tables, command));
-    let response = world.run(command.clone());
+/// Runs one command and checks what it changed.
+fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>) {
+    let before = meta.tables.clone();
+    let ballots = ballots(meta.view(), command);
+    let now = meta.view().cluster_time().expect("readable");
+    let fates = invariant::fates(&meta.tables, 100);
+    let (playback, node_jobs) =
+        (leader::playback_fingerprint(&meta.tables), node_goals::node_job_snapshot(&meta.tables, command));
+    let response = meta.run(command.clone());
     if matches!(response, Response::Rejected(_)) {
-        assert_eq!(world.tables, before, "a refusal changes nothing: {command:?}");
+        assert_eq!(meta.tables, before, "a rejection changes nothing: {command:?}");
     } else {
-        wished.assert_leads_to(&wishes::node_job_snapshot(&world.tables, command), command);
+        node_jobs.assert_leads_to(&node_goals::node_job_snapshot(&meta.tables, command), command);
     }
     if ballots.is_some_and(|(written, granted)| written < granted) {
-        assert_eq!(world.tables, before, "an older ballot never writes: {command:?}");
+        assert_eq!(meta.tables, before, "an older ballot never writes: {command:?}");
     }
-    assert!(world.view().cluster_time().expect("readable") >= now, "time never runs back");
-    let after = invariant::fates(&world.tables, 100);
+    assert!(meta.view().cluster_time().expect("readable") >= now, "time never runs back");
+    let after = invariant::fates(&meta.tables, 100);
     assert!(fates.iter().zip(&after).all(|(was, is)| was <= is), "assets only go forward: {command:?}");
-    kept.assert_goes_on(&keeping::kept(&world.tables), command);
-    let dirs = world.view().dirs(None, 1_000).expect("readable");
-    given_out.extend(dirs.iter().map(|dir| dir.id));
-    assert_eq!(given_out.len(), dirs.len(), "directories are not forgotten");
+    playback.assert_preserved(&leader::playback_fingerprint(&meta.tables), command);
+    let dirs = meta.view().dirs(None, 1_000).expect("readable");
+    known_dirs.extend(dirs.iter().map(|dir| dir.id));
+    assert_eq!(known_dirs.len(), dirs.len(), "directories stay in the tables");
     if let Command::Tick { .. } = command {
-        let once = world.tables.clone();
-        world.run(command.clone());
-        assert_eq!(world.tables, once, "a repeated tick counts once");
+        let once = meta.tables.clone();
+        meta.run(command.clone());
+        assert_eq!(meta.tables, once, "a repeated tick counts once");
     }
-    invariant::check(&world.tables);
+    invariant::check(&meta.tables);
 }
 
 proptest! {
@@ -284,47 +285,47 @@ proptest! {
 
     #[test]
     fn invariants_hold_and_replay_is_deterministic(acts in vec(act(), 1..60)) {
-        let mut world = TestMeta::new();
+        let mut meta = TestMeta::new();
         let mut log = vec![bootstrap()];
-        let mut given_out = BTreeSet::new();
+        let mut known_dirs = BTreeSet::new();
         for act in &acts {
-            for command in commands(world.view(), act) {
-                step(&mut world, &command, &mut given_out);
+            for command in commands(meta.view(), act) {
+                step(&mut meta, &command, &mut known_dirs);
                 if matches!(command, Command::Tick { .. }) {
                     log.push(command.clone());
                 }
                 log.push(command);
             }
         }
-        // the whole log as one batch, and every entry through its kept form
+        // the whole log as one batch, with every entry encoded and decoded
         let empty = MemKvStore::default();
         let mut txn = Txn::new(&empty);
         for (index, command) in (1..).zip(log) {
             let entry = CommandEntry { wall_ms: 1_000 * (index - 1), client: None, command };
-            let kept: CommandEntry = vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("reads back");
-            apply(&mut txn, index, &kept).expect("memory can be read");
+            let decoded: CommandEntry = vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("it was encoded");
+            apply(&mut txn, index, &decoded).expect("memory can be read");
         }
         let mut replica = MemKvStore::default();
         replica.write(txn.into_writes());
-        prop_assert_eq!(replica, world.tables);
+        prop_assert_eq!(replica, meta.tables);
     }
 
     #[test]
     fn housekeeping_removes_everything_unreferenced(acts in vec(act(), 1..60)) {
-        let mut world = TestMeta::new();
+        let mut meta = TestMeta::new();
         for act in &acts {
-            for command in commands(world.view(), act) {
-                world.run(command);
+            for command in commands(meta.view(), act) {
+                meta.run(command);
             }
         }
         for &name in SettingName::ALL {
-            world.run(Command::SettingSet { name, value: name.range().0 });
+            meta.run(Command::SettingSet { name, value: name.range().0 });
         }
         for _ in 0..2 {
-            world.advance_ms(20_000);
-            world.housekeep(7);
+            meta.advance_ms(20_000);
+            meta.housekeep(7);
         }
-        invariant::check(&world.tables);
-        invariant::nothing_is_left(&world.tables);
+        invariant::check(&meta.tables);
+        invariant::nothing_is_left(&meta.tables);
     }
 }

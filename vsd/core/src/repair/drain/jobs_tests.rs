@@ -83,24 +83,24 @@ fn act() -> impl Strategy<Value = Act> {
 }
 
 struct Cluster {
-    world: TestMeta,
+    context: TestMeta,
     /// Commands that were decided and not proposed.
     late: Vec<Command>,
 }
 
 impl Cluster {
     fn run(&mut self, command: Command) -> Response {
-        let before = node_job_snapshot(&self.world.tables, &command);
-        let response = self.world.run(command.clone());
+        let before = node_job_snapshot(&self.context.tables, &command);
+        let response = self.context.run(command.clone());
         if !matches!(response, Response::Rejected(_)) {
-            before.assert_leads_to(&node_job_snapshot(&self.world.tables, &command), &command);
+            before.assert_leads_to(&node_job_snapshot(&self.context.tables, &command), &command);
         }
-        invariant::jobs_of_nodes_follow_their_desired_state(&self.world.tables);
+        invariant::jobs_of_nodes_follow_their_desired_state(&self.context.tables);
         response
     }
 
     fn act(&mut self, act: &Act) {
-        let view = self.world.view();
+        let view = self.context.view();
         let commands = match *act {
             Act::Wish { node, wish } => vec![Command::NodeSetDesiredState { node: NodeId(node), desired_state: wish }],
             Act::Control { nth, action } => {
@@ -152,13 +152,13 @@ impl Cluster {
         }
         let paused =
             |view: View<'_>| open_jobs(view).expect("readable").into_iter().find(|job| job.state == JobState::Paused);
-        while let Some(job) = paused(self.world.view()) {
+        while let Some(job) = paused(self.context.view()) {
             self.run(Command::JobControl { job: job.id, action: JobAction::Resume });
         }
         for _ in 0..20 {
             self.act(&Act::Go);
         }
-        assert_eq!(next_node_job_steps(self.world.view()), Ok(vec![]));
+        assert_eq!(next_node_job_steps(self.context.view()), Ok(vec![]));
     }
 }
 
@@ -182,15 +182,15 @@ proptest! {
 
     #[test]
     fn desired_node_state_is_reached_under_any_leader(acts in prop::collection::vec(act(), 1..50)) {
-        let mut cluster = Cluster { world: TestMeta::of(NODES), late: Vec::new() };
-        cluster.world.upload(1, 1);
-        cluster.world.upload(2, 2);
+        let mut cluster = Cluster { context: TestMeta::of(NODES), late: Vec::new() };
+        cluster.context.upload(1, 1);
+        cluster.context.upload(2, 2);
         for act in &acts {
             cluster.act(act);
         }
         cluster.settle();
-        invariant::check(&cluster.world.tables);
-        let view = cluster.world.view();
+        invariant::check(&cluster.context.tables);
+        let view = cluster.context.view();
         prop_assert_eq!(open_jobs(view), Ok(vec![]), "every job is over");
         for node in view.nodes(None, 99).expect("readable") {
             let is_empty = view.first_epoch_placing_on(node.id).expect("readable").is_none();
@@ -209,13 +209,13 @@ proptest! {
 
 #[test]
 fn steps_decided_before_a_cancel_are_rejected() {
-    let mut cluster = Cluster { world: TestMeta::of(2), late: Vec::new() };
+    let mut cluster = Cluster { context: TestMeta::of(2), late: Vec::new() };
     let node = NodeId(2);
     cluster.run(Command::NodeSetDesiredState { node, desired_state: DesiredState::Out });
     [Act::Layout, Act::Lead { steps: 9 }, Act::Lead { steps: 9 }].iter().for_each(|act| cluster.act(act));
-    let steps = next_node_job_steps(cluster.world.view()).expect("readable");
+    let steps = next_node_job_steps(cluster.context.view()).expect("readable");
     assert_eq!(steps, [NodeJobStep::Remove { node, job: JobId(2) }]);
-    let removal = command_of(cluster.world.view(), steps[0]);
+    let removal = command_of(cluster.context.view(), steps[0]);
     cluster.run(Command::JobControl { job: JobId(2), action: JobAction::Cancel });
     assert!(code(&cluster.run(removal.clone())).is_some());
     cluster.run(Command::NodeSetDesiredState { node, desired_state: DesiredState::Out });

@@ -6,28 +6,29 @@ use crate::{
         table::nodes::{NodeSpec, Role},
         test::{desired_layout, spec},
     },
-    testing::stage::TestCluster,
+    testing::cluster::TestCluster,
 };
 
 #[test]
 fn refused_node_job_step_is_retried_slowly_and_logged_once() {
-    let stage = TestCluster::of(2);
-    stage.run(Command::NodeSetDesiredState { node: NodeId(1), desired_state: DesiredState::Out });
-    let state = stage.state();
+    let cluster = TestCluster::of(2);
+    cluster.run(Command::NodeSetDesiredState { node: NodeId(1), desired_state: DesiredState::Out });
+    let state = cluster.state();
     let epoch = state.view().current_epoch().expect("readable").expect("bootstrapped").next();
-    stage.run(Command::LayoutSet { layout: desired_layout(state.view(), epoch, &[1, 2].map(NodeId)) });
+    cluster.run(Command::LayoutSet { layout: desired_layout(state.view(), epoch, &[1, 2].map(NodeId)) });
     // the other node returned with other roles after the removal was accepted
     let roles = |roles| Command::NodeUpdate { node: NodeId(2), spec: NodeSpec { roles, ..spec() }, dirs: vec![] };
-    stage.run(roles([Role::Storage].into()));
+    cluster.run(roles([Role::Storage].into()));
     let removals = |secs| {
-        let proposed = stage.run_leader(|leader| async move { leader.run_node_jobs().await }, secs);
+        let proposed = cluster.run_leader(|leader| async move { leader.run_node_jobs().await }, secs);
         proposed.iter().filter(|command| matches!(command, Command::NodeRemove { .. })).count()
     };
     assert_eq!(removals(95), 4, "each comes with a whole layout");
-    let removal = stage.jobs().pop().expect("it is open");
-    let told = removal.log.iter().filter(|(_, line)| line.to_string() == "n1 is the last node with the metadata role");
-    assert_eq!((told.count(), removal.state), (1, JobState::Running));
-    stage.run(roles(Role::ALL.into()));
+    let removal = cluster.jobs().pop().expect("it is open");
+    let reported =
+        removal.log.iter().filter(|(_, line)| line.to_string() == "n1 is the last node with the metadata role");
+    assert_eq!((reported.count(), removal.state), (1, JobState::Running));
+    cluster.run(roles(Role::ALL.into()));
     removals(35);
-    assert_eq!(stage.jobs().pop().map(|job| job.state), Some(JobState::Done));
+    assert_eq!(cluster.jobs().pop().map(|job| job.state), Some(JobState::Done));
 }

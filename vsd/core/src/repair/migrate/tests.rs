@@ -1,11 +1,11 @@
 use vs_core::{id::AssetId, layout::Scheme, state::NodeState};
 
 use super::*;
-use crate::testing::stage::TestCluster;
+use crate::testing::cluster::TestCluster;
 
 /// A new leader migrates assets for so long.
-fn lead(stage: &TestCluster, secs: u64) -> Vec<Command> {
-    stage.run_leader(|leader| async move { leader.run_migrations().await }, secs)
+fn lead(cluster: &TestCluster, secs: u64) -> Vec<Command> {
+    cluster.run_leader(|leader| async move { leader.run_migrations().await }, secs)
 }
 
 /// So many that the first refused one would be due again before the last one had its turn.
@@ -13,24 +13,24 @@ const REFUSED: u8 = 20;
 
 #[test]
 fn failed_migrations_do_not_block_others() {
-    let stage = TestCluster::of(5);
-    let films: Vec<_> = (1..=REFUSED + 1).map(|n| stage.add_video(n)).collect();
-    stage.set_layout(&[1, 2, 3, 4]);
-    stage.set_condition(5, NodeState::Down);
+    let cluster = TestCluster::of(5);
+    let videos: Vec<_> = (1..=REFUSED + 1).map(|n| cluster.add_video(n)).collect();
+    cluster.set_layout(&[1, 2, 3, 4]);
+    cluster.set_condition(5, NodeState::Down);
     for n in 1..=REFUSED {
-        stage.set_copies(n, 5);
+        cluster.set_copies(n, 5);
     }
-    stage.set_copies(REFUSED + 1, 2);
-    let begun = |proposed: Vec<Command>, film: AssetId| {
-        let begins = |command: &&Command| matches!(command, Command::VersionBegin { asset, .. } if *asset == film);
+    cluster.set_copies(REFUSED + 1, 2);
+    let started = |proposed: Vec<Command>, video: AssetId| {
+        let begins = |command: &&Command| matches!(command, Command::VersionBegin { asset, .. } if *asset == video);
         proposed.iter().filter(begins).count()
     };
-    lead(&stage, 200);
-    let schemes: Vec<_> = films.iter().map(|film| stage.asset(*film).scheme).collect();
+    lead(&cluster, 200);
+    let schemes: Vec<_> = videos.iter().map(|video| cluster.asset(*video).scheme).collect();
     let (last, others) = schemes.split_last().expect("there are some");
     assert_eq!(*last, Scheme::Replicate(2));
     assert!(others.iter().all(|scheme| *scheme == Scheme::REPLICATED), "five copies need the node that is gone");
-    assert!(begun(lead(&stage, 400), films[0]) > 1, "they are tried again");
+    assert!(started(lead(&cluster, 400), videos[0]) > 1, "they are tried again");
 }
 
 fn commits(command: &Command) -> bool {
@@ -40,26 +40,26 @@ fn commits(command: &Command) -> bool {
 #[test]
 fn new_leader_continues_the_same_migration_job_first() {
     for applied in [false, true] {
-        let stage = TestCluster::of(5);
-        let films = [1, 2].map(|n| stage.add_video(n));
-        stage.set_copies(2, 2);
-        stage.crash_leader_at(commits, applied);
-        lead(&stage, 60);
-        let told = stage.jobs();
+        let cluster = TestCluster::of(5);
+        let videos = [1, 2].map(|n| cluster.add_video(n));
+        cluster.set_copies(2, 2);
+        cluster.crash_leader_at(commits, applied);
+        lead(&cluster, 60);
+        let reported = cluster.jobs();
         assert_eq!(
-            told.iter().map(|job| (job.asset, job.state)).collect::<Vec<_>>(),
-            [(Some(films[1]), JobState::Running)]
+            reported.iter().map(|job| (job.asset, job.state)).collect::<Vec<_>>(),
+            [(Some(videos[1]), JobState::Running)]
         );
-        stage.elect_again();
-        stage.set_copies(1, 2);
-        let begun = lead(&stage, 60).into_iter().find_map(|command| match command {
+        cluster.elect_again();
+        cluster.set_copies(1, 2);
+        let started = lead(&cluster, 60).into_iter().find_map(|command| match command {
             Command::VersionBegin { asset, .. } => Some(asset),
             _ => None,
         });
-        assert_eq!(begun, Some(films[usize::from(!applied)]), "what was committed is not begun anew");
-        assert_eq!(films.map(|film| stage.asset(film).scheme), [Scheme::Replicate(2); 2]);
-        let jobs = stage.jobs();
-        assert_eq!(jobs.iter().map(|job| job.asset).collect::<Vec<_>>(), [1, 0].map(|film| Some(films[film])));
+        assert_eq!(started, Some(videos[usize::from(!applied)]), "what was committed is not begun anew");
+        assert_eq!(videos.map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
+        let jobs = cluster.jobs();
+        assert_eq!(jobs.iter().map(|job| job.asset).collect::<Vec<_>>(), [1, 0].map(|video| Some(videos[video])));
         assert!(jobs.iter().all(|job| job.state == JobState::Done), "{jobs:?}");
         assert_eq!(jobs[usize::from(applied)].chunks_done, 2, "none is counted twice");
     }
@@ -67,16 +67,16 @@ fn new_leader_continues_the_same_migration_job_first() {
 
 #[test]
 fn migration_refused_after_failover_fails_its_job() {
-    let stage = TestCluster::of(5);
-    stage.add_video(1);
-    stage.set_copies(1, 5);
-    stage.crash_leader_at(commits, false);
-    lead(&stage, 60);
-    stage.elect_again();
-    stage.set_layout(&[1, 2, 3, 4]);
-    stage.set_condition(5, NodeState::Down);
-    lead(&stage, 60);
-    let jobs = stage.jobs();
+    let cluster = TestCluster::of(5);
+    cluster.add_video(1);
+    cluster.set_copies(1, 5);
+    cluster.crash_leader_at(commits, false);
+    lead(&cluster, 60);
+    cluster.elect_again();
+    cluster.set_layout(&[1, 2, 3, 4]);
+    cluster.set_condition(5, NodeState::Down);
+    lead(&cluster, 60);
+    let jobs = cluster.jobs();
     assert_eq!((jobs.len(), jobs[0].state), (1, JobState::Failed));
     assert!(jobs[0].description.contains("n5 is missing and was not removed"), "{}", jobs[0].description);
 }
@@ -84,49 +84,49 @@ fn migration_refused_after_failover_fails_its_job() {
 #[test]
 fn pending_version_of_a_dead_leader_is_kept_until_drop_delay() {
     const DROP_DELAY_SECS: u64 = 600;
-    let begun = || {
-        let stage = TestCluster::of(5);
-        let film = stage.add_video(1);
-        stage.set_copies(1, 2);
-        stage.crash_leader_at(commits, false);
-        lead(&stage, 60);
-        let pending = stage.asset(film).pending.expect("it was begun");
-        stage.set_condition(5, NodeState::Down);
-        stage.elect_again();
-        lead(&stage, DROP_DELAY_SECS / 2);
-        assert_eq!(stage.asset(film).pending, Some(pending), "its copies are wanted for as long as it is pending");
-        (stage, film)
+    let started = || {
+        let cluster = TestCluster::of(5);
+        let video = cluster.add_video(1);
+        cluster.set_copies(1, 2);
+        cluster.crash_leader_at(commits, false);
+        lead(&cluster, 60);
+        let pending = cluster.asset(video).pending.expect("it was begun");
+        cluster.set_condition(5, NodeState::Down);
+        cluster.elect_again();
+        lead(&cluster, DROP_DELAY_SECS / 2);
+        assert_eq!(cluster.asset(video).pending, Some(pending), "its copies are wanted for as long as it is pending");
+        (cluster, video)
     };
-    let is_changed = |stage: &TestCluster, film| {
-        let asset = stage.asset(film);
+    let is_changed = |cluster: &TestCluster, video| {
+        let asset = cluster.asset(video);
         (asset.pending.is_none(), asset.scheme == Scheme::Replicate(2))
     };
 
-    let (stage, film) = begun();
-    stage.set_condition(5, NodeState::Up);
-    lead(&stage, 60);
-    assert_eq!(is_changed(&stage, film), (true, true), "the node is back");
+    let (cluster, video) = started();
+    cluster.set_condition(5, NodeState::Up);
+    lead(&cluster, 60);
+    assert_eq!(is_changed(&cluster, video), (true, true), "the node is back");
 
-    let (stage, film) = begun();
-    stage.set_layout(&[1, 2, 3, 4]);
-    lead(&stage, 60);
-    assert_eq!(is_changed(&stage, film), (true, true), "it does without the node");
+    let (cluster, video) = started();
+    cluster.set_layout(&[1, 2, 3, 4]);
+    lead(&cluster, 60);
+    assert_eq!(is_changed(&cluster, video), (true, true), "it does without the node");
 
-    let (stage, film) = begun();
-    stage.set_copies(1, 3);
-    lead(&stage, 60);
-    assert_eq!(is_changed(&stage, film), (true, false), "nobody wants it any more");
+    let (cluster, video) = started();
+    cluster.set_copies(1, 3);
+    lead(&cluster, 60);
+    assert_eq!(is_changed(&cluster, video), (true, false), "nobody wants it any more");
 
-    let (stage, film) = begun();
-    lead(&stage, DROP_DELAY_SECS + 60);
-    assert_eq!(is_changed(&stage, film), (true, false), "it cannot be placed anew for so long");
-    assert_eq!(stage.jobs()[0].state, JobState::Running, "it is still to be done");
+    let (cluster, video) = started();
+    lead(&cluster, DROP_DELAY_SECS + 60);
+    assert_eq!(is_changed(&cluster, video), (true, false), "it cannot be placed anew for so long");
+    assert_eq!(cluster.jobs()[0].state, JobState::Running, "it is still to be done");
 
-    let (stage, film) = begun();
+    let (cluster, video) = started();
     let urgent = |leader: std::sync::Arc<Repairer<TestCluster>>| async move {
         leader.has_urgent_repairs.store(true, Relaxed);
         leader.run_migrations().await;
     };
-    stage.run_leader(urgent, 60);
-    assert_eq!(is_changed(&stage, film), (true, false), "other copies come first");
+    cluster.run_leader(urgent, 60);
+    assert_eq!(is_changed(&cluster, video), (true, false), "other copies come first");
 }

@@ -54,7 +54,7 @@ proptest! {
         let (mut failures, mut now) = (RetryTracker::default(), Duration::from_secs(1_000));
         let mut tried_at: HashMap<u64, Duration> = HashMap::new();
         for _ in 0..800 {
-            let began = now;
+            let started_at = now;
             let failed = failures.begin_pass(now);
             let mut list = open.clone();
             keep_most_urgent(&mut list, LIST_MAX, |task| rank(task, &failed));
@@ -70,7 +70,7 @@ proptest! {
                             return Err(TestCaseError::fail(format!("{other:?} was not tried, and {task:?} runs")));
                         };
                         prop_assert!(now - *at <= RETRY_AFTER_MAX + PASS_MAX);
-                        prop_assert!(*at > began || waiting.len() > LIST_MAX / 4, "it could be tried at once");
+                        prop_assert!(*at > started_at || waiting.len() > LIST_MAX / 4, "it could be tried at once");
                     }
                 }
                 now += TASK;
@@ -82,7 +82,7 @@ proptest! {
                     open.retain(|other| other.no != task.no);
                 }
             }
-            now = now.max(began + PASS_MAX);
+            now = now.max(started_at + PASS_MAX);
         }
         let left: Vec<_> = open.iter().filter(|task| task.fails_until <= Duration::from_secs(2_000)).collect();
         prop_assert!(left.is_empty(), "what fails for good holds up {left:?}");

@@ -221,10 +221,10 @@ fn after_failed_fsync_only_durable_records_count() {
         let checked = look(&disk, false, true);
         let withheld = SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock: 1, records: 1 });
         assert!(checked.flaws.contains(&withheld), "{:?}", checked.flaws);
-        let doubted = EngineConfig { failed_fsync: true, ..config() };
+        let in_doubt = EngineConfig { failed_fsync: true, ..config() };
         disk.with_faults(|faults| faults.sync_fails_after = Some(0));
-        assert!(fix(disk.clone(), &doubted).is_err(), "a sync that fails again ends it");
-        fix(disk.clone(), &doubted).expect("mended");
+        assert!(fix(disk.clone(), &in_doubt).is_err(), "a sync that fails again ends it");
+        fix(disk.clone(), &in_doubt).expect("mended");
         assert_eq!(flaws(&disk), CLEAN);
         let engine = open(&disk);
         assert_eq!(engine.reader().chunk_bytes(&put(1).key()), Some(10_000));

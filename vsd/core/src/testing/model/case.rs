@@ -84,7 +84,7 @@ pub(crate) enum CaseStep {
     Reboot(u64),
     /// Kills the process. It is restarted, or the power is cut as well.
     Kill {
-        amid: KillPoint,
+        during: KillPoint,
         after: usize,
         power: Option<u64>,
         /// The disk is full at the restart.
@@ -164,7 +164,7 @@ pub(crate) fn carry() -> impl Strategy<Value = CompactionStep> {
     })
 }
 
-pub(crate) fn amid() -> impl Strategy<Value = KillPoint> {
+pub(crate) fn during() -> impl Strategy<Value = KillPoint> {
     prop_oneof![3 => changes().prop_map(KillPoint::Write), 2 => carry().prop_map(KillPoint::Compact), 1 => Just(KillPoint::Restart)]
 }
 
@@ -172,7 +172,7 @@ pub(crate) fn step() -> impl Strategy<Value = CaseStep> {
     let seed = any::<u64>;
     let target = prop_oneof![2 => (0..NAMES).prop_map(FlipTarget::Chunk), 1 => Just(FlipTarget::Footer), 2 => Just(FlipTarget::Anywhere)];
     let calls = prop_oneof![2 => 0usize..10, 1 => 0usize..60];
-    let kill = (amid(), calls, prop::option::of(seed()), prop::bool::weighted(0.4));
+    let kill = (during(), calls, prop::option::of(seed()), prop::bool::weighted(0.4));
     let flip = (target, any::<bool>(), seed());
     prop_oneof![
         20 => changes().prop_map(CaseStep::Write),
@@ -183,7 +183,7 @@ pub(crate) fn step() -> impl Strategy<Value = CaseStep> {
         1 => Just(CaseStep::Scrub),
         4 => any::<bool>().prop_map(|clean| CaseStep::Restart { clean }),
         4 => seed().prop_map(CaseStep::Reboot),
-        5 => kill.prop_map(|(amid, after, power, full)| CaseStep::Kill { amid, after, power, full }),
+        5 => kill.prop_map(|(during, after, power, full)| CaseStep::Kill { during, after, power, full }),
         2 => flip.prop_map(|(target, platter_only, seed)| CaseStep::Flip { target, platter_only, seed }),
         1 => seed().prop_map(CaseStep::Unreadable),
         2 => (0usize..60_000).prop_map(CaseStep::Enospc),

@@ -20,7 +20,7 @@ impl Model {
         for key in reader.list(&(0..=u64::MAX), None, usize::MAX) {
             let name = name_of(&key);
             let place = reader.locate(&key).map(|place| (place.superblock, place.offset));
-            let bad = place.is_some() && self.fate(name).damaged == place;
+            let bad = place.is_some() && self.expectation(name).damaged == place;
             let read_fault = self.faults().read_fails_after.is_some();
             match reader.check(&key) {
                 Ok(bytes) => {
@@ -28,8 +28,8 @@ impl Model {
                     assert!(!bad, "INT-1: scrubbing does not see that {name} is damaged");
                 }
                 Err(ChunkReadError::Corrupt { .. }) => {
-                    let fate = self.fate(name);
-                    let excused = fate.damaged.is_some() || fate.is_unchecked || fate.may_reappear;
+                    let expectation = self.expectation(name);
+                    let excused = expectation.damaged.is_some() || expectation.is_unchecked || expectation.may_reappear;
                     assert!(excused, "INT-1: {name} is said to be damaged");
                     assert!(reader.damaged(None, usize::MAX).contains(&key), "damage of {name} is not remembered");
                     self.count("found by scrub");
@@ -67,19 +67,25 @@ impl Model {
             read => read,
         };
         let unreadable = read.is_err() && self.is_unreadable(name);
-        let fate = self.fate(name);
+        let expectation = self.expectation(name);
         match read {
             Ok(bytes) => {
                 assert!(bytes == put(name).chunk.bytes(), "INT-1: wrong bytes of {name} served");
-                assert!(fate.possible || fate.is_unchecked, "ENG-DEL: {name} is back");
-                fate.promised |= !(fate.is_unchecked || fate.may_reappear || fate.delete_in_doubt);
+                assert!(expectation.possible || expectation.is_unchecked, "ENG-DEL: {name} is back");
+                expectation.promised |=
+                    !(expectation.is_unchecked || expectation.may_reappear || expectation.delete_in_doubt);
             }
             Err(error) => {
-                let excused = !fate.promised || fate.damaged.is_some() || fate.is_unchecked || unreadable;
+                let excused =
+                    !expectation.promised || expectation.damaged.is_some() || expectation.is_unchecked || unreadable;
                 assert!(excused, "DUR-1: {name} is lost: {error}");
                 let absent = matches!(error, ChunkReadError::NotFound);
-                assert!(absent || fate.possible || fate.is_unchecked, "ENG-DEL: something of {name} is left: {error}");
-                fate.possible &= !absent || fate.is_unchecked || fate.may_reappear || fate.damaged.is_some();
+                assert!(
+                    absent || expectation.possible || expectation.is_unchecked,
+                    "ENG-DEL: something of {name} is left: {error}"
+                );
+                expectation.possible &=
+                    !absent || expectation.is_unchecked || expectation.may_reappear || expectation.damaged.is_some();
             }
         }
     }
@@ -87,7 +93,7 @@ impl Model {
     /// Statistics of each superblock, if a restart must not change them.
     pub(super) fn counts(&mut self) -> Option<BTreeMap<u32, (u64, u64, u64)>> {
         let engine = self.engine.as_ref()?;
-        let settled = self.fates.iter().all(ChunkExpectation::is_settled)
+        let settled = self.expectations.iter().all(ChunkExpectation::is_settled)
             && self.read_all
             && !self.moves_in_doubt
             && !self.killing;
@@ -118,7 +124,11 @@ impl Model {
             self.restart(true);
             self.compact_all();
         }
-        if self.fates.iter().any(|fate| fate.possible && !fate.may_reappear && fate.damaged.is_none()) {
+        if self
+            .expectations
+            .iter()
+            .any(|expectation| expectation.possible && !expectation.may_reappear && expectation.damaged.is_none())
+        {
             return;
         }
         if self.disk.space().is_ok_and(|space| space.free < BLOCK_BYTES) {

@@ -59,47 +59,47 @@ fn kept_header_copy(file: &str) -> Range<usize> {
 
 impl Model {
     /// File and offset of a bit to flip.
-    pub(super) fn aim(&mut self, target: FlipTarget, dice: &mut SimRng) -> Option<(String, usize)> {
+    pub(super) fn aim(&mut self, target: FlipTarget, rng: &mut SimRng) -> Option<(String, usize)> {
         let reader = self.engine().reader();
         if let FlipTarget::Chunk(name) = target {
             let place = reader.locate(&key(name))?;
             let length = RECORD_HEADER_BYTES + place.payload_bytes as usize;
-            let offset = usize::try_from(place.offset).expect("small files") + dice.below(length);
+            let offset = usize::try_from(place.offset).expect("small files") + rng.below(length);
             return Some((file_name(place.superblock), offset));
         }
         let files: Vec<_> = self.disk.files().into_iter().collect();
-        let (file, bytes) = files.get(dice.below(files.len().max(1)))?;
+        let (file, bytes) = files.get(rng.below(files.len().max(1)))?;
         let block = usize::try_from(BLOCK_BYTES).expect("small");
         let from = if matches!(target, FlipTarget::Footer) { bytes.len().saturating_sub(block) } else { 0 };
         // prefers the entries at the start and the trailer at the end
         let length = (bytes.len() - from).max(1);
-        let offset = match (target, dice.below(2)) {
-            (FlipTarget::Footer, 0) => dice.below(length.min(512)),
-            _ => dice.below(length),
+        let offset = match (target, rng.below(2)) {
+            (FlipTarget::Footer, 0) => rng.below(length.min(512)),
+            _ => rng.below(length),
         };
         Some((file.clone(), from + offset))
     }
 
-    pub(super) fn flip(&mut self, target: FlipTarget, platter_only: bool, dice: &mut SimRng) {
+    pub(super) fn flip(&mut self, target: FlipTarget, platter_only: bool, rng: &mut SimRng) {
         let reader = self.engine().reader();
-        let Some((file, offset)) = self.aim(target, dice) else { return };
+        let Some((file, offset)) = self.aim(target, rng) else { return };
         if kept_header_copy(&file).contains(&offset) || !self.flipped.insert((file.clone(), offset)) {
             return;
         }
         let hit = records(&self.disk.files()[&file]).into_iter().find(|found| found.range().contains(&offset));
         if let Some(DiskRecord { header, offset, .. }) = hit {
             let place = reader.locate(&header.key).map(|place| (file_name(place.superblock), place.offset));
-            let fate = self.fate(name_of(&header.key));
+            let expectation = self.expectation(name_of(&header.key));
             if header.kind == StoredKind::Tombstone {
-                (fate.may_reappear, fate.possible) = (true, true);
+                (expectation.may_reappear, expectation.possible) = (true, true);
                 self.has_damaged_tombstone = true;
             } else if place == Some((file.clone(), offset as u64)) {
-                fate.damaged = Some((reader.locate(&header.key).expect("just now").superblock, offset as u64));
+                expectation.damaged = Some((reader.locate(&header.key).expect("just now").superblock, offset as u64));
             }
         }
         self.has_damage = true;
         self.count("flips");
-        let bit = u8::try_from(dice.below(8)).expect("a bit");
+        let bit = u8::try_from(rng.below(8)).expect("a bit");
         if platter_only {
             self.disk.flip_on_platter(&file, offset, bit);
         } else {
@@ -107,18 +107,18 @@ impl Model {
         }
     }
 
-    pub(super) fn make_unreadable(&mut self, dice: &mut SimRng) {
+    pub(super) fn make_unreadable(&mut self, rng: &mut SimRng) {
         let files: Vec<_> = self.disk.files().into_iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
-        let Some((file, bytes)) = files.get(dice.below(files.len().max(1))) else { return };
+        let Some((file, bytes)) = files.get(rng.below(files.len().max(1))) else { return };
         let block = usize::try_from(BLOCK_BYTES).expect("small");
-        let start = dice.below(bytes.len().div_ceil(block)) * block;
-        let range = start..start + (1 + dice.below(3)) * block;
+        let start = rng.below(bytes.len().div_ceil(block)) * block;
+        let range = start..start + (1 + rng.below(3)) * block;
         if overlap(&range, &kept_header_copy(file)) {
             return;
         }
         self.disk.set_unreadable(file, range.clone());
         for name in self.names_in(&[(file.clone(), range.clone())], |_| true) {
-            self.fate(name).is_unchecked = true;
+            self.expectation(name).is_unchecked = true;
         }
         self.unreadable.push((file.clone(), range));
         self.has_damage = true;

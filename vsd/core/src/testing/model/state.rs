@@ -74,7 +74,7 @@ pub(super) struct Model {
     pub(super) case: Case,
     pub(super) disk: SimDisk,
     pub(super) engine: Option<Engine<SimDisk>>,
-    pub(super) fates: Vec<ChunkExpectation>,
+    pub(super) expectations: Vec<ChunkExpectation>,
     pub(super) carrying: Option<RunningCompaction>,
     /// Superblocks that cannot be compacted for now.
     pub(super) skip: BTreeSet<u32>,
@@ -112,7 +112,7 @@ impl Model {
             case,
             disk,
             engine: None,
-            fates: vec![ChunkExpectation::default(); NAMES.into()],
+            expectations: vec![ChunkExpectation::default(); NAMES.into()],
             carrying: None,
             skip: BTreeSet::new(),
             has_damage: false,
@@ -144,8 +144,8 @@ impl Model {
         self.engine.as_mut().expect("open between steps")
     }
 
-    pub(super) fn fate(&mut self, name: u8) -> &mut ChunkExpectation {
-        &mut self.fates[usize::from(name)]
+    pub(super) fn expectation(&mut self, name: u8) -> &mut ChunkExpectation {
+        &mut self.expectations[usize::from(name)]
     }
 
     pub(super) fn count(&mut self, what: &'static str) {
@@ -171,9 +171,9 @@ impl Model {
             CaseStep::Scrub => self.scrub(),
             CaseStep::Restart { clean } => self.restart(*clean),
             CaseStep::Reboot(seed) => self.reboot(*seed),
-            CaseStep::Kill { amid, after, power, full } => self.kill(amid, *after, *power, *full),
+            CaseStep::Kill { during, after, power, full } => self.kill(during, *after, *power, *full),
             // it could damage a record that is withheld or was not found, and the model would not know which
-            CaseStep::Flip { .. } if self.fates.iter().any(|fate| fate.is_unchecked) => {}
+            CaseStep::Flip { .. } if self.expectations.iter().any(|expectation| expectation.is_unchecked) => {}
             CaseStep::Flip { target, platter_only, seed } => self.flip(*target, *platter_only, &mut SimRng(*seed)),
             CaseStep::Unreadable(seed) => self.make_unreadable(&mut SimRng(*seed)),
             CaseStep::Enospc(bytes) => {
@@ -198,7 +198,7 @@ impl Model {
         // also chunks that were written there since, because damaged chunks are rewritten even if they are readable
         // again
         for name in self.names_in(&self.unreadable, |_| true) {
-            self.fate(name).is_unchecked = true;
+            self.expectation(name).is_unchecked = true;
         }
         self.unreadable.clear();
         self.may_be_full = self.case.total_bytes.is_some();
@@ -224,7 +224,7 @@ impl Model {
         self.open();
     }
 
-    pub(super) fn kill(&mut self, amid: &KillPoint, after: usize, power: Option<u64>, full: bool) {
+    pub(super) fn kill(&mut self, during: &KillPoint, after: usize, power: Option<u64>, full: bool) {
         self.failed_fsync |= matches!(self.engine().read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
         self.killing = true;
         // a sync may fail without anyone noticing
@@ -233,7 +233,7 @@ impl Model {
             *faults = Faults { killed_after: Some(after), sync_fails_after, ..Faults::default() }
         });
         // results from before the end count, even if nobody received them
-        match amid {
+        match during {
             KillPoint::Write(changes) => self.write(changes),
             KillPoint::Compact(carry) => self.compact(carry),
             KillPoint::Restart => self.restart(true),
@@ -283,15 +283,15 @@ impl Model {
         let everything: Vec<_> = self.disk.files().into_keys().map(|file| (file, 0..usize::MAX)).collect();
         let is_tombstone = |header: &RecordHeader| header.kind == StoredKind::Tombstone;
         let unburied = self.names_in(if hazy { &everything } else { &self.unreadable }, is_tombstone);
-        for (fate, name) in self.fates.iter_mut().zip(0..) {
-            fate.is_unchecked = self.withholding || hazy || unreadable.contains(&name);
-            if unburied.contains(&name) && !fate.promised {
-                (fate.may_reappear, fate.possible) = (true, true);
+        for (expectation, name) in self.expectations.iter_mut().zip(0..) {
+            expectation.is_unchecked = self.withholding || hazy || unreadable.contains(&name);
+            if unburied.contains(&name) && !expectation.promised {
+                (expectation.may_reappear, expectation.possible) = (true, true);
             }
-            fate.possible |= fate.put_in_doubt;
-            fate.promised &= !fate.delete_in_doubt;
-            if !fate.is_unchecked {
-                (fate.put_in_doubt, fate.delete_in_doubt) = (false, false);
+            expectation.possible |= expectation.put_in_doubt;
+            expectation.promised &= !expectation.delete_in_doubt;
+            if !expectation.is_unchecked {
+                (expectation.put_in_doubt, expectation.delete_in_doubt) = (false, false);
             }
         }
         let loss = recovery.findings.iter().find(|finding| finding.is_loss());
@@ -305,9 +305,10 @@ impl Model {
     pub(super) fn write(&mut self, changes: &[ChunkChange]) {
         let ops: Vec<_> = changes.iter().map(|change| change.op()).collect();
         let refused = self.engine().read_only_reason().is_some();
-        let is_good =
-            |(name, fate): (u8, &ChunkExpectation)| fate.promised && fate.is_settled() && !self.is_unreadable(name);
-        let good: Vec<bool> = (0..).zip(&self.fates).map(is_good).collect();
+        let is_good = |(name, expectation): (u8, &ChunkExpectation)| {
+            expectation.promised && expectation.is_settled() && !self.is_unreadable(name)
+        };
+        let good: Vec<bool> = (0..).zip(&self.expectations).map(is_good).collect();
         let reads = self.faults().read_fails_after.is_none() && self.read_all && !self.killing;
         let writes_fail = self.faults().write_fails_after.is_some() || self.killing;
         let mut deletes_left = if writes_fail { 0 } else { self.reserve_blocks() };
@@ -361,8 +362,13 @@ impl Model {
     }
 
     pub(super) fn put_again(&mut self) {
-        let in_doubt = |fate: &ChunkExpectation| fate.put_in_doubt || fate.delete_in_doubt || fate.may_reappear;
-        let names = (0..).zip(&self.fates).filter(|(_, fate)| in_doubt(fate)).map(|(name, _)| ChunkChange::Put(name));
+        let in_doubt = |expectation: &ChunkExpectation| {
+            expectation.put_in_doubt || expectation.delete_in_doubt || expectation.may_reappear
+        };
+        let names = (0..)
+            .zip(&self.expectations)
+            .filter(|(_, expectation)| in_doubt(expectation))
+            .map(|(name, _)| ChunkChange::Put(name));
         let changes: Vec<_> = names.collect();
         self.write(&changes);
     }
@@ -373,26 +379,26 @@ impl Model {
     }
 
     pub(super) fn judge_put(&mut self, name: u8, answer: &Result<WriteOutcome, WriteError>, known_good: bool) {
-        let fate = &mut self.fates[usize::from(name)];
+        let expectation = &mut self.expectations[usize::from(name)];
         match answer {
             Ok(WriteOutcome::Created) => {
                 assert!(!known_good, "DUR-1: {name} is written although a good copy was there");
-                fate.put();
+                expectation.put();
                 self.count("created");
             }
             Ok(WriteOutcome::AlreadyDurable) => {
-                *fate = ChunkExpectation {
+                *expectation = ChunkExpectation {
                     promised: true,
                     possible: true,
-                    damaged: fate.damaged,
-                    is_unchecked: fate.is_unchecked,
+                    damaged: expectation.damaged,
+                    is_unchecked: expectation.is_unchecked,
                     ..ChunkExpectation::default()
                 };
                 self.count("already durable");
             }
             Ok(other) => panic!("{other:?} is no answer to a put"),
             Err(error) => {
-                fate.put_in_doubt = true;
+                expectation.put_in_doubt = true;
                 self.saw_error(error);
             }
         }
@@ -401,25 +407,25 @@ impl Model {
     pub(super) fn judge_delete(&mut self, name: u8, answer: &Result<WriteOutcome, WriteError>, first: bool) {
         // an unreadable file may hold it
         let read_all = self.read_all;
-        let fate = &mut self.fates[usize::from(name)];
+        let expectation = &mut self.expectations[usize::from(name)];
         match answer {
             Ok(WriteOutcome::Deleted) => {
                 assert!(
-                    fate.possible || fate.is_unchecked || !first || !read_all,
+                    expectation.possible || expectation.is_unchecked || !first || !read_all,
                     "{name} was not there to be deleted"
                 );
-                *fate = ChunkExpectation::default();
+                *expectation = ChunkExpectation::default();
                 self.count("deleted");
             }
             Ok(WriteOutcome::Absent) => {
-                let excused = !fate.promised || fate.damaged.is_some() || fate.is_unchecked;
+                let excused = !expectation.promised || expectation.damaged.is_some() || expectation.is_unchecked;
                 assert!(excused, "DUR-1: {name} is said to be absent");
-                fate.promised = false;
+                expectation.promised = false;
                 self.count("absent");
             }
             Ok(other) => panic!("{other:?} is no answer to a delete"),
             Err(error) => {
-                fate.delete_in_doubt = true;
+                expectation.delete_in_doubt = true;
                 self.saw_error(error);
             }
         }

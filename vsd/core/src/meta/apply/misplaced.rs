@@ -86,8 +86,8 @@ impl PartPlacement {
         placement
     }
 
-    /// The length of the misplaced chunk. Refuses one that does not belong on that node, and a handoff node that already
-    /// holds another member of the group: one failure would cost both.
+    /// The length of the misplaced chunk. Refuses one that does not belong on that node, and a handoff node that
+    /// already holds another member of the group: one failure would cost both.
     fn check(&self, named: &MisplacedReplica, layout: &Layout, layouts: &[Layout]) -> Result<u32, ApplyError> {
         let Some((bytes, groups)) = self.groups.get(&(named.chunk, named.location)) else {
             let (chunk, node) = (named.chunk, named.location);

@@ -1,4 +1,4 @@
-//! Random histories of what the leader does to keep content: repair, versions, jobs.
+//! Random commands of the leader and of operators: placement, versions, redundancy and jobs.
 
 use crate::meta::table::{AssetRecord, AssetState, JobKind, JobRecord, JobState, LeaderTerm, Redundancy};
 use std::collections::BTreeMap;
@@ -6,11 +6,10 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use vs_core::id::JobId;
 
-use super::{invariant::all, random::UPLOADS, wishes, *};
+use super::{invariant::all, node_goals, random::UPLOADS, *};
 use crate::{meta::table::assets::Assets, repair::drain::next_node_job_steps};
 
-/// What is done next. Assets are those that exist, by number; epochs count back from the current one, and terms from
-/// the one that leads.
+/// A random command. `nth` picks an existing asset, `back` counts epochs back from the current one, and `late` terms.
 #[derive(Clone, Debug)]
 pub(crate) enum LeaderAct {
     Placed {
@@ -33,7 +32,7 @@ pub(crate) enum LeaderAct {
         forged: bool,
         late: u64,
     },
-    GiveUp {
+    Abort {
         nth: usize,
         other: bool,
         late: u64,
@@ -59,11 +58,11 @@ pub(crate) enum LeaderAct {
     Moves {
         back: Option<u64>,
     },
-    /// The leader takes the steps it finds.
+    /// The leader continues the jobs of nodes.
     Lead,
 }
 
-pub(crate) fn keep() -> impl Strategy<Value = LeaderAct> {
+pub(crate) fn leader_act() -> impl Strategy<Value = LeaderAct> {
     let (nth, id) = (|| 0usize..4, || 0u64..5);
     let late = || prop_oneof![9 => Just(0u64), 1 => Just(1)];
     let back = || prop_oneof![4 => Just(0u64), 2 => Just(1), 1 => Just(2)];
@@ -82,7 +81,7 @@ pub(crate) fn keep() -> impl Strategy<Value = LeaderAct> {
         4 => (nth(), prop::bool::weighted(0.2), late())
             .prop_map(|(nth, forged, late)| LeaderAct::Rewrite { nth, forged, late }),
         2 => (nth(), prop::bool::weighted(0.2), late())
-            .prop_map(|(nth, other, late)| LeaderAct::GiveUp { nth, other, late }),
+            .prop_map(|(nth, other, late)| LeaderAct::Abort { nth, other, late }),
         1 => (1..=UPLOADS, redundancy).prop_map(|(n, redundancy)| LeaderAct::Redundancy { n, redundancy }),
         1 => (1..=UPLOADS, prop_oneof![Just(1u64), Just(u64::MAX)]).prop_map(|(n, count)| LeaderAct::Views { n, count }),
         2 => (id(), prop::sample::select(kinds.to_vec()), state, late())
@@ -93,8 +92,8 @@ pub(crate) fn keep() -> impl Strategy<Value = LeaderAct> {
     ]
 }
 
-/// The commands of an act, given the state it meets.
-pub(crate) fn commands(view: View<'_>, keep: &LeaderAct) -> Vec<Command> {
+/// The commands of an act in this state.
+pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
     let clock = view.clock().expect("readable");
     let term = |late: u64| LeaderTerm { term: clock.term.term.wrapping_sub(late), ..clock.term };
     let known = view.assets(None, 100).expect("readable");
@@ -102,7 +101,7 @@ pub(crate) fn commands(view: View<'_>, keep: &LeaderAct) -> Vec<Command> {
     let epoch = |back: u64| Epoch(current.0.saturating_sub(back));
     let finished = |nth| pick(&known, nth, AssetRecord::is_finished);
     let pending = |nth| pick(&known, nth, |asset| asset.pending.is_some());
-    let one = match *keep {
+    let one = match *act {
         LeaderAct::Placed { nth, back, late } => finished(nth).map(|asset| Command::AssetPlaced {
             asset: asset.id,
             version: asset.version,
@@ -119,7 +118,7 @@ pub(crate) fn commands(view: View<'_>, keep: &LeaderAct) -> Vec<Command> {
             let begin = |asset| Command::VersionBegin { asset, scheme, epoch: epoch(back), term: term(late) };
             finished(nth).map(|asset| begin(asset.id))
         }
-        LeaderAct::GiveUp { nth, other, late } => pending(nth).map(|asset| {
+        LeaderAct::Abort { nth, other, late } => pending(nth).map(|asset| {
             let pending = asset.pending.map_or(asset.version, |pending| pending.version);
             let version = Version(pending.0 + u64::from(other));
             Command::VersionAbort { asset: asset.id, version, term: term(late) }
@@ -140,14 +139,14 @@ pub(crate) fn commands(view: View<'_>, keep: &LeaderAct) -> Vec<Command> {
         }
         LeaderAct::Lead => {
             let steps = next_node_job_steps(view).expect("readable");
-            return steps.into_iter().map(|step| wishes::command_of(view, step)).collect();
+            return steps.into_iter().map(|step| node_goals::command_of(view, step)).collect();
         }
         LeaderAct::Control { id, action } => Some(Command::JobControl { job: JobId(id), action }),
     };
     one.into_iter().collect()
 }
 
-/// One of those that fit, or when there are none of all.
+/// One of those that fit, or any if none does.
 fn pick(known: &[AssetRecord], nth: usize, fits: impl Fn(&AssetRecord) -> bool) -> Option<&AssetRecord> {
     let fitting: Vec<_> = known.iter().filter(|asset| fits(asset)).collect();
     let nth_of = |count: usize| nth % count.max(1);
@@ -160,7 +159,7 @@ pub(crate) fn job(id: u64, state: JobState) -> JobRecord {
         chunks_total: 10,
         chunks_done: id,
         bytes_total: 100,
-        ..JobRecord::new(JobKind::Repair, state, "n2 is gone")
+        ..JobRecord::new(JobKind::Repair, state, "n2 is down")
     }
 }
 
@@ -182,28 +181,28 @@ fn rewrite(view: View<'_>, asset: &AssetRecord, forged: bool, term: LeaderTerm) 
     parts.iter().map(put).chain([commit]).collect()
 }
 
-/// What must go on of each live asset, whatever is done to it.
-pub(crate) struct PlaybackFingerprint(BTreeMap<AssetId, Going>);
+/// What no command may change of a live asset.
+pub(crate) struct PlaybackFingerprint(BTreeMap<AssetId, Playback>);
 
-struct Going {
+struct Playback {
     since: Epoch,
     version: Version,
-    /// Once it is finished: its tracks, and their segments.
+    /// Tracks and their segments, once the asset is finished.
     plays: Option<Vec<(String, Hash, Vec<Segment>)>>,
 }
 
-pub(crate) fn kept(tables: &MemKvStore) -> PlaybackFingerprint {
+pub(crate) fn playback_fingerprint(tables: &MemKvStore) -> PlaybackFingerprint {
     let live = all::<Assets>(tables).into_iter().filter(|(_, asset)| asset.state == AssetState::Live);
-    let going = |asset: &AssetRecord| Going {
+    let playback = |asset: &AssetRecord| Playback {
         since: asset.placement_epoch,
         version: asset.version,
         plays: asset.is_finished().then(|| plays(View::new(tables), asset)),
     };
-    PlaybackFingerprint(live.map(|(id, asset)| (id, going(&asset))).collect())
+    PlaybackFingerprint(live.map(|(id, asset)| (id, playback(&asset))).collect())
 }
 
 fn plays(view: View<'_>, asset: &AssetRecord) -> Vec<(String, Hash, Vec<Segment>)> {
-    let parts: Vec<_> = view.parts_of(asset).map(|part| part.expect("there")).collect();
+    let parts: Vec<_> = view.parts_of(asset).map(|part| part.expect("stored")).collect();
     let segments = |track: &Track| {
         let of_track = parts.iter().filter(|part| part.track == track.name);
         of_track.flat_map(|part| part.segments.clone()).collect()
@@ -212,12 +211,12 @@ fn plays(view: View<'_>, asset: &AssetRecord) -> Vec<(String, Hash, Vec<Segment>
 }
 
 impl PlaybackFingerprint {
-    /// Panics unless what was there goes on, but for assets that died.
-    pub(crate) fn assert_goes_on(&self, after: &Self, command: &Command) {
+    /// Panics unless every asset that is still live plays the same.
+    pub(crate) fn assert_preserved(&self, after: &Self, command: &Command) {
         for (id, was) in &self.0 {
             let Some(is) = after.0.get(id) else { continue };
-            assert!(was.since <= is.since, "{id} is placed by an older epoch after {command:?}");
-            assert!(was.version <= is.version, "{id} is of an older version after {command:?}");
+            assert!(was.since <= is.since, "{id} went back to an older epoch after {command:?}");
+            assert!(was.version <= is.version, "{id} went back to an older version after {command:?}");
             assert!(was.plays.is_none() || was.plays == is.plays, "{id} plays something else after {command:?}");
         }
     }
