@@ -1,6 +1,6 @@
 //! SHA-256 in hexadecimal.
 
-use std::{fs::File, io, path::Path};
+use std::{fs::File, io::Read, path::Path};
 
 use sha2::{Digest, Sha256};
 
@@ -9,7 +9,10 @@ use sha2::{Digest, Sha256};
 pub fn sha256(path: &Path) -> String {
     let mut file = File::open(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let mut hasher = Sha256::new();
-    io::copy(&mut file, &mut hasher).expect("the file is readable");
+    let mut piece = vec![0; 1 << 16];
+    while let length @ 1.. = file.read(&mut piece).expect("the file is readable") {
+        hasher.update(&piece[..length]);
+    }
     hex(&hasher.finalize())
 }
 

@@ -3,7 +3,6 @@
 use std::{fs, path::Path};
 
 use nix::sys::signal::Signal;
-use serde_json::Value;
 use vs_tests::{
     Cluster, FirstStart, Node, Output,
     media::{Clip, numbered},

@@ -172,7 +172,7 @@ impl<'a, M: Model> Search<'a, M> {
             self.pending[free] = Some(operation);
         } else {
             self.pending.push(Some(operation));
-            assert!(self.pending.len() <= PENDING_MAX as usize, "more than {UNDER_WAY_MAX} operations at once");
+            assert!(self.pending.len() <= PENDING_MAX as usize, "more than {PENDING_MAX} operations at once");
         }
     }
 

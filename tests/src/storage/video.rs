@@ -11,7 +11,7 @@ use crate::{
     hash::sha256,
     media::{Clip, repeated_numbered},
     nodes::Cluster,
-    program::{self, Output},
+    program,
     tools::{Tools, retry_unavailable},
     wait::poll_none_slowly,
 };

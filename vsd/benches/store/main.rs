@@ -18,10 +18,7 @@ mod put;
 
 use std::{path::Path, process::ExitCode};
 
-use crate::common::{
-    BenchResult, Options,
-    table::{self, Table},
-};
+use crate::common::{BenchResult, Options, table::Table};
 
 /// Bytes of the chunks that are measured, but for the small ones.
 const CHUNK_BYTES: usize = 2 << 20;

@@ -10,14 +10,7 @@ use std::{
     time::Duration,
 };
 
-use axum::{
-    Router,
-    body::Body,
-    extract::State,
-    http::StatusCode,
-    response::IntoResponse,
-    routing::get,
-};
+use axum::{Router, body::Body, extract::State, http::StatusCode, response::IntoResponse, routing::get};
 use http_body_util::BodyExt;
 use hyper::{Request, Response, body::Incoming, header::CONTENT_TYPE};
 use hyper_util::{

@@ -318,7 +318,7 @@ impl MetaService for Services {
         &self,
         request: Request<v1::CountViewRequest>,
     ) -> Result<Response<v1::CountViewResponse>, Status> {
-        reply(self.record_view(request.into_inner()).await)
+        reply(self.views.record_view(request.into_inner()).await)
     }
 
     async fn set_redundancy(

@@ -16,7 +16,6 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::meta::Command;
 
-use super::services::Services;
 use crate::meta::handle::Meta;
 
 /// How long views are gathered for one commit.
@@ -76,10 +75,10 @@ async fn gather(
     (counts, waiting)
 }
 
-impl Services {
+impl ViewCounter {
     pub(crate) async fn record_view(&self, request: v1::CountViewRequest) -> Result<v1::CountViewResponse, Failure> {
         let unknown = |_| Failure::new(ErrorCode::Invalid, format!("`{}` is not a video's id", request.video));
-        self.views.count(request.video.parse().map_err(unknown)?).await?;
+        self.count(request.video.parse().map_err(unknown)?).await?;
         Ok(v1::CountViewResponse {})
     }
 }

@@ -18,9 +18,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent, Unavailable,
-    },
+    cluster::{ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent, Unavailable},
     meta::{
         Command, LayoutCache, TableError, View,
         table::{LeaderTerm, Response},

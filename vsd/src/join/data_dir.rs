@@ -441,9 +441,7 @@ mod tests {
                 (data.identity.format, data.identity.stage, data.identity.dir),
                 (FORMAT, NodeStage::Member, None)
             );
-            let moved = crate::storage::identity::DirIdentity::read(&data.chunks())
-                .expect("readable")
-                .expect("it says whose it is");
+            let moved = identity::DirIdentity::read(&data.chunks()).expect("readable").expect("it says whose it is");
             assert_eq!((moved.cluster, moved.node, moved.key), (cluster, NodeId(1), cluster.0));
             assert_eq!(moved.dir, Some(DirId(1)));
         }

@@ -18,11 +18,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::{
-    cluster::{
-        self,
-        health::FailureDetector,
-        view::DiskUsage,
-    },
+    cluster::{self, health::FailureDetector, view::DiskUsage},
     meta::{TableError, View, table::NodeRecord},
 };
 

@@ -36,11 +36,7 @@ use super::{
 };
 use crate::{
     raft::{
-        database::OpenError,
-        generation::StateRead,
-        leadership::CurrentLeader,
-        propose::CommandOrigin,
-        types::MetaError,
+        database::OpenError, generation::StateRead, leadership::CurrentLeader, propose::CommandOrigin, types::MetaError,
     },
     system::as_millis,
 };

@@ -31,8 +31,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::storage::{
-    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, VerifiedChunk, WriteError, WriteOp,
-    WriteOutcome,
+    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, VerifiedChunk, WriteError, WriteOp, WriteOutcome,
     directories::{DirCandidate, WritePreference, rank_dirs, replica_state},
 };
 

@@ -1,12 +1,6 @@
 //! The order in which nodes are asked for a chunk.
 
-use crate::{
-    group::ChunkGroup,
-    id::NodeId,
-    injected,
-    layout::Layout,
-    manifest::MisplacedReplica,
-};
+use crate::{group::ChunkGroup, id::NodeId, injected, layout::Layout, manifest::MisplacedReplica};
 
 /// What a reader knows about the cluster.
 #[derive(Clone, Copy, Debug)]

@@ -229,7 +229,6 @@ mod tests {
         hash::Hash,
         id::{AssetId, Epoch},
         layout::LayoutNode,
-        placement,
     };
 
     use super::*;

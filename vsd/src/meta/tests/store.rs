@@ -10,7 +10,6 @@ use openraft::{
 
 use super::*;
 use crate::raft::{
-    generation::StateRead,
     log::RaftLog,
     state::StateStore,
     types::{self, StorageError},

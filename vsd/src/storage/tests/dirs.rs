@@ -9,10 +9,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    storage::{
-        ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError,
-        WriteOutcome,
-    },
+    storage::{ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError, WriteOutcome},
     testing::disk::{DiskCall, SimDisk},
 };
 

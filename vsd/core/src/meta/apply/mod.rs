@@ -20,7 +20,7 @@ pub(crate) mod versions;
 pub(crate) mod videos;
 
 use super::{
-    command::CommandEntry,
+    command::{Command, CommandEntry},
     table::{
         clients::{ClientRecord, Clients},
         rejection::Reason,
@@ -29,7 +29,7 @@ use super::{
     tables::{TableError, Txn},
     view::View,
 };
-use step::{ApplyContext, ApplyError};
+use step::{ApplyContext, ApplyError, ApplyResult, reject};
 
 pub use housekeep::{has_pending_expiry, is_housekeeping_due};
 pub use jobs::MIGRATION_HOLD_MS;
@@ -72,5 +72,67 @@ fn apply_once(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Res
         }
         Err(ApplyError::Rejected(rejection)) => Ok(Response::Rejected(rejection)),
         Err(ApplyError::Storage(error)) => Err(error),
+    }
+}
+
+impl ApplyContext<'_, '_> {
+    fn apply_command(&mut self, command: &Command) -> ApplyResult {
+        if self.view().cluster()?.is_none() && !matches!(command, Command::Bootstrap { .. }) {
+            return reject(Reason::NotBootstrapped);
+        }
+        match command {
+            Command::Bootstrap { cluster, node, dirs } => self.bootstrap(*cluster, node, dirs),
+            Command::NodeUpdate { node, spec, dirs } => self.node_update(*node, spec, dirs),
+            Command::Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
+            Command::NodeJoin { key, spec } => self.node_join(*key, spec),
+            Command::NodeSet { node, zone, weight_milli } => self.node_set(*node, zone.as_deref(), *weight_milli),
+            Command::NodeSetDesiredState { node, desired_state } => self.node_set_desired_state(*node, *desired_state),
+            Command::NodeRemove { node, layout, lost, job } => self.node_remove(*node, layout.as_ref(), *lost, *job),
+            Command::LayoutSet { layout } => self.layout_set(layout),
+            Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
+            Command::Mark => Ok(Response::Marked { index: self.index }),
+            Command::ClientOpen { client } => self.client_open(*client),
+            Command::ClientClose { client } => self.client_close(*client),
+            Command::UploadBegin(begin) => self.upload_begin(begin),
+            Command::UploadReceived { upload, ballot, sha256, bytes } => {
+                self.upload_received(*upload, *ballot, *sha256, *bytes)
+            }
+            Command::UploadTakeOver { upload, node } => self.upload_take_over(*upload, *node),
+            Command::LeaseRenew { upload, ballot } => self.lease_renew(*upload, *ballot),
+            Command::PartPut { asset, version, ballot, part } => self.part_put(*asset, *version, *ballot, part),
+            Command::OriginalStored { upload, ballot, source, track } => {
+                self.original_stored(*upload, *ballot, source, track)
+            }
+            Command::Commit { upload, ballot, tracks, source, failure } => {
+                self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref())
+            }
+            Command::UploadFail { upload, ballot, code, reason } => self.upload_fail(*upload, *ballot, code, reason),
+            Command::UploadAbort { upload } => self.upload_abort(*upload),
+            Command::VideoEdit { video, expected_revision: expected, title, description, tags_set, tags_unset } => {
+                let edit = videos::VideoChanges { title, description, tags_set, tags_unset };
+                self.video_edit(*video, *expected, &edit)
+            }
+            Command::VideoTrash { video } => self.video_trash(*video),
+            Command::VideoRestore { video } => self.video_restore(*video),
+            Command::VideoPurge { video } => self.video_purge(*video),
+            Command::AssetPlaced { asset, version, epoch, term } => self.asset_placed(*asset, *version, *epoch, *term),
+            Command::AssetDamaged { asset, version, damaged, term } => {
+                self.asset_damaged(*asset, *version, *damaged, *term)
+            }
+            Command::VersionBegin { asset, scheme, epoch, term } => self.version_begin(*asset, *scheme, *epoch, *term),
+            Command::VersionCommit { asset, version, tracks, term } => {
+                self.version_commit(*asset, *version, tracks, *term)
+            }
+            Command::VersionAbort { asset, version, term } => self.version_abort(*asset, *version, *term),
+            Command::RedundancySet { video, redundancy } => self.redundancy_set(*video, *redundancy),
+            Command::ViewsAdd { counts } => self.views_add(counts),
+            Command::JobPut { job, term } => self.job_put(job, *term),
+            Command::JobControl { job, action } => self.job_control(*job, *action),
+            Command::MovesStop { epoch } => self.moves_stop(*epoch),
+            Command::MovesStart => self.moves_start(),
+            Command::SettingSet { name, value } => self.setting_set(*name, *value),
+            Command::SettingReset { name } => self.setting_reset(*name),
+            Command::Housekeep { limit } => self.housekeep(*limit),
+        }
     }
 }

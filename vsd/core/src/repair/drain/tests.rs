@@ -6,7 +6,7 @@ use crate::{
         table::nodes::{NodeSpec, Role},
         test::{desired_layout, spec},
     },
-    testing::cluster::TestCluster,
+    testing::stage::TestCluster,
 };
 
 #[test]

@@ -1,7 +1,7 @@
 use vs_core::{id::AssetId, layout::Scheme, state::NodeState};
 
 use super::*;
-use crate::testing::cluster::TestCluster;
+use crate::testing::stage::TestCluster;
 
 /// A new leader migrates assets for so long.
 fn lead(cluster: &TestCluster, secs: u64) -> Vec<Command> {
