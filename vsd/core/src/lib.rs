@@ -1,6 +1,5 @@
 //! The decisions of the V-Stack daemon, as pure code. `man/guide/architecture.md#imports` lists the folders and which
-//! may use
-//! which.
+//! may use which.
 //!
 //! Invariant: no clock, randomness, network, threads or files. They come in as arguments, so that the daemon, the
 //! property tests and the simulator run the same code.

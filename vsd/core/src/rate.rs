@@ -12,10 +12,9 @@ const STALL: Duration = Duration::from_secs(10);
 /// Weight of the newest measurement in the average, in percent.
 const ALPHA_PERCENT: u64 = 30;
 
-/// A token bucket, in bytes. One piece may overdraw it, and the next piece waits longer, so that pieces of any length
-/// pass.
+/// A token bucket, in bytes. A request may overdraw it and delay the next one, so requests of any size pass.
 ///
-/// Within any time span it lets pass no more than the rate allows, one burst and one piece.
+/// In any interval it admits at most the rate's share plus one burst and one request.
 #[derive(Clone, Debug)]
 pub(crate) struct TokenBucket {
     bytes_per_s: u64,
@@ -31,7 +30,7 @@ impl TokenBucket {
         Self { bytes_per_s: bytes_per_s.max(1), burst_bytes, paid_at_ns: 0 }
     }
 
-    /// How long the next piece has to wait.
+    /// How long the next request has to wait.
     #[must_use]
     pub(crate) fn time_to_ready(&self, now: Duration) -> Duration {
         let ns = self.paid_at_ns.saturating_sub(now.as_nanos());
@@ -99,7 +98,7 @@ struct Window {
 }
 
 impl ThroughputMeter {
-    /// Forgets all measurements: the job starts, or goes on after a pause.
+    /// Discards all measurements when the job starts or resumes.
     pub(crate) fn restart(&mut self, now: Duration) {
         *self = Self { window: Some(Window { since: now, bytes: 0 }), bytes_per_s: None };
     }
@@ -165,7 +164,7 @@ mod tests {
             for (first, (from, _)) in spent.iter().enumerate() {
                 let mut sum = 0;
                 for (until, bytes) in &spent[first..] {
-                    // the last piece may overdraw the bucket
+                    // the last request may overdraw the bucket
                     let span_ns = (*until - *from).as_nanos();
                     prop_assert!(sum <= span_ns * u128::from(rate) / NS + u128::from(burst) + 60, "{} in {}", sum, span_ns);
                     sum += u128::from(*bytes);

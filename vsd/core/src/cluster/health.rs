@@ -1,7 +1,7 @@
 //! The leader's failure detector: which nodes are up, suspect or down.
 //!
 //! Invariants:
-//! - A leader that has just started to lead, or did not run for a moment, takes every node for up until it has watched
+//! - A new leader, or one that stalled, assumes that every node is up until it has monitored them
 //!   for [`DOWN_AFTER_MS`]: it would mistake its own silence for that of others.
 //! - A node is suspect before it is down.
 
@@ -12,12 +12,12 @@ use vs_core::{id::NodeId, state::NodeState};
 /// How long a node is silent before it is suspect, and before it is down.
 pub const SUSPECT_AFTER_MS: u64 = 3_000;
 pub const DOWN_AFTER_MS: u64 = 10_000;
-/// A leader that calls [`FailureDetector::check_stall`] less often did not run.
+/// A longer gap between calls of [`FailureDetector::check_stall`] is a stall.
 pub const STALL_AFTER_MS: u64 = 2_000;
 
 #[derive(Clone, Debug)]
 pub struct FailureDetector {
-    /// Since when this leader has watched without a break.
+    /// Start of this leader's uninterrupted monitoring.
     watching_since_ms: u64,
     last_check_ms: u64,
     last_heartbeat_ms: BTreeMap<NodeId, u64>,
@@ -34,8 +34,8 @@ impl FailureDetector {
         *heard_ms = now_ms.max(*heard_ms);
     }
 
-    /// Whether this leader did not run since the last call; then it starts to watch again. Must be called several times
-    /// within [`STALL_AFTER_MS`].
+    /// Whether this leader stalled since the last call, which restarts monitoring. Must be called several times within
+    /// [`STALL_AFTER_MS`].
     pub fn check_stall(&mut self, now_ms: u64) -> bool {
         let stalled = self.is_stalled(now_ms);
         if stalled {
@@ -62,7 +62,7 @@ impl FailureDetector {
         }
     }
 
-    /// The same, but unknown for a node that is taken for up and has never sent a heartbeat.
+    /// The same, but unknown for a node that is assumed up and has never sent a heartbeat.
     #[must_use]
     pub fn state(&self, node: NodeId, now_ms: u64) -> NodeState {
         match self.liveness(node, now_ms) {
@@ -77,7 +77,7 @@ impl FailureDetector {
         self.last_heartbeat_ms.get(&node).map(|heard_ms| now_ms.saturating_sub(*heard_ms))
     }
 
-    /// Whether the node has sent a heartbeat since this leader has watched without a break.
+    /// Whether the node has sent a heartbeat since monitoring last restarted.
     #[must_use]
     pub fn has_heard_from(&self, node: NodeId) -> bool {
         self.last_heartbeat_ms.get(&node).is_some_and(|heard_ms| *heard_ms >= self.watching_since_ms)

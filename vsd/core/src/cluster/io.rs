@@ -137,14 +137,14 @@ impl From<Unavailable> for Failure {
 pub struct ChunkQuery {
     pub node: NodeId,
     pub asset: AssetId,
-    /// The log index that the sender has applied. Garbage collection on the node heeds it. With 0 nothing may rely on
+    /// The log index that the sender has applied. Garbage collection on the node checks it. With 0 nothing may rely on
     /// the answer.
     pub log_index: u64,
     /// Whether the node reads and hashes the chunks.
     pub verify_data: bool,
 }
 
-/// Why a chunk is not known to be durable on a node, with a text for people.
+/// Why a chunk is not known to be durable on a node, with a readable message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PutError {
     /// The node is full and gets no chunks for a while.
@@ -198,7 +198,7 @@ pub trait NodeHost: ChunkSource {
     ) -> impl Future<Output = Vec<ReplicaState>> + Send;
 
     /// Writes a chunk to a node; it is durable there when this returns `Ok`. `index` is the log index up to which the
-    /// sender knows that the chunk is needed: garbage collection on the node heeds it.
+    /// sender knows that the chunk is needed: garbage collection on the node checks it.
     fn put_chunk(
         &self,
         node: NodeId,

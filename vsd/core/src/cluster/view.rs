@@ -1,5 +1,5 @@
-//! The cluster as the leader sees it: who leads, and the state of the nodes. It is not agreed on, so no guarantee may
-//! depend on it.
+//! The leader's view of the cluster: the leader and the node states. It bypasses consensus, so no guarantee may depend
+//! on it.
 
 use std::collections::BTreeMap;
 
@@ -40,8 +40,7 @@ impl ClusterView {
         self.nodes.iter().find(|known| known.id == node)
     }
 
-    /// The state of a node for whoever sends chunks to it: up, full, suspect or down. A node that is not listed counts
-    /// as up.
+    /// The state of a node as a write target: up, full, suspect or down. An unlisted node counts as up.
     #[must_use]
     pub fn target_state(&self, node: NodeId) -> NodeState {
         let Some(node) = self.node(node) else { return NodeState::Up };
@@ -138,8 +137,8 @@ pub struct DiskUsage {
 }
 
 impl DiskUsage {
-    /// The usage to plan with for a node that has no space for what is placed on it, which is so much in all. What its
-    /// disks hold now does not tell: it includes chunks that will be deleted.
+    /// The usage to plan with for a node that cannot fit its `placed_bytes`. Its current usage is misleading: it
+    /// includes chunks that will be deleted.
     #[must_use]
     pub fn assume_full(self, placed_bytes: u64) -> Self {
         Self { used_bytes: placed_bytes.max(self.usual_limit_bytes()), reported_available_bytes: Some(0), ..self }

@@ -6,7 +6,7 @@
 //!   is durable there and recorded for another node.
 //! - Without failures each location gets one PUT, and no other node gets any.
 //! - A write fails only when too few locations and handoff nodes answer for a quorum.
-//! - When a write has ended no PUT of it is left under way.
+//! - No PUT is in flight after the write ends.
 //!
 //! A handoff node is in the layout of the asset or in the current one, is up, not full and no location of the group: a
 //! location that is down may get its member from repair at any time.
@@ -43,10 +43,10 @@ const RETRY_BUDGET: Duration = Duration::from_secs(60);
 const RETRY_MIN: Duration = Duration::from_millis(200);
 const RETRY_MAX: Duration = Duration::from_secs(5);
 
-/// Retries a step that fails for a moment, so that one reset connection does not restart a whole upload.
+/// Retries a step after transient errors, so that one connection reset does not restart a whole upload.
 ///
 /// # Errors
-/// When it fails for good, or for too long.
+/// When the error is permanent or the retry budget is spent.
 pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     host: &impl NodeHost,
     step: impl Fn() -> F,
@@ -65,11 +65,11 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     }
 }
 
-/// Stores a group where `layout` places it, the layout that its asset is placed by. Returns once a quorum of the
-/// members is durable, with the members that are not in their locations.
+/// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members once a quorum is
+/// durable.
 ///
 /// # Errors
-/// When there is no quorum. Some members may be stored all the same.
+/// When there is no quorum. Some members may still be stored.
 pub async fn store_group<S: NodeHost>(
     host: &S,
     asset: AssetId,
@@ -84,26 +84,26 @@ pub async fn store_group<S: NodeHost>(
     let elapsed = || host.now().saturating_sub(started);
     // without the current layout there are fewer handoff nodes
     let current = host.layouts().current(&host.local_state().view()).ok().flatten();
-    let mut writing = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
-    let mut open = FuturesUnordered::new();
+    let mut write = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
+    let mut in_flight = FuturesUnordered::new();
     loop {
         let cluster = host.cluster_view();
-        let until = match writing.next(elapsed(), |node| cluster.target_state(node)) {
+        let until = match write.next(elapsed(), |node| cluster.target_state(node)) {
             WriteStep::Wait { puts, until } => {
                 let put = |MemberPut { node, member }| {
                     put_on(host, node, asset, group.members[member].hash, members[member].clone())
                 };
-                open.extend(puts.into_iter().map(put));
+                in_flight.extend(puts.into_iter().map(put));
                 until
             }
             WriteStep::Stored { displaced } => return Ok(displaced),
-            WriteStep::Failed(shortfall) => return Err(shortfall.into()),
+            WriteStep::Failed(error) => return Err(error.into()),
         };
-        let slept = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
-        if open.is_empty() {
-            slept.await;
-        } else if let Either::Left((Some((node, answer)), _)) = select(open.next(), slept).await {
-            writing.on_answer(node, answer, elapsed());
+        let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
+        if in_flight.is_empty() {
+            sleep.await;
+        } else if let Either::Left((Some((node, answer)), _)) = select(in_flight.next(), sleep).await {
+            write.on_answer(node, answer, elapsed());
         }
     }
 }
@@ -127,7 +127,7 @@ async fn put_on<S: NodeHost>(
     (node, answer)
 }
 
-/// The log index that this node has applied: garbage collection on the receiver heeds it.
+/// The log index that this node has applied: garbage collection on the receiver checks it.
 fn index_now(host: &impl NodeHost) -> Result<u64, TableError> {
     Ok(global_log_index(host.incarnation(), host.local_state().applied_index()?))
 }
@@ -210,22 +210,22 @@ impl QuorumError {
     /// Whether the full nodes alone prevent a quorum.
     #[must_use]
     pub fn is_out_of_space(&self) -> bool {
-        self.stored + self.missing.iter().filter(|(_, lack)| *lack != MissingReason::Full).count() < self.quorum
+        self.stored + self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count() < self.quorum
     }
 }
 
 impl From<QuorumError> for Failure {
-    fn from(shortfall: QuorumError) -> Self {
-        let code = if shortfall.is_out_of_space() { ErrorCode::NoSpace } else { ErrorCode::NoQuorum };
-        let QuorumError { stripe, stored: had, quorum: need, locations: places, missing } = shortfall;
+    fn from(error: QuorumError) -> Self {
+        let code = if error.is_out_of_space() { ErrorCode::NoSpace } else { ErrorCode::NoQuorum };
+        let QuorumError { stripe, stored, quorum, locations, missing } = error;
         let what = if stripe { "stripe" } else { "chunk" };
-        let mut failure = Self::new(code, format!("a {what} is on {had} of {places} nodes (need {need})"));
-        failure.why = shortened(&missing, |(node, lack)| format!("{node}: {lack}"));
+        let mut failure = Self::new(code, format!("a {what} is on {stored} of {locations} nodes (need {quorum})"));
+        failure.why = shortened(&missing, |(node, reason)| format!("{node}: {reason}"));
         failure
     }
 }
 
-/// One line for each item; of many items only the first.
+/// One line per item, truncated after [`LINES_MAX`].
 pub(crate) fn shortened<T>(items: &[T], line: impl Fn(&T) -> String) -> Vec<String> {
     let more = items.len().checked_sub(LINES_MAX).filter(|more| *more > 0);
     items.iter().take(LINES_MAX).map(line).chain(more.map(|more| format!("and {more} more"))).collect()
@@ -260,21 +260,14 @@ impl GroupWrite {
     /// `layout` is the one that the asset is placed by. `current` may have nodes that joined since the upload began.
     #[must_use]
     pub fn new(group: ChunkGroup, layout: &Layout, current: &Layout) -> Self {
-        let places = layout.nodes_for(&group.key, group.width);
+        let locations = layout.nodes_for(&group.key, group.width);
         let listed = layout.nodes.iter().chain(&current.nodes);
-        let may_stand_in = listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
-        let mut others: Vec<_> = may_stand_in.filter(|node| !places.contains(node)).collect();
-        others.sort_unstable();
-        others.dedup();
-        let need = group.write_quorum(layout.width());
-        Self {
-            group,
-            locations: places,
-            handoff_candidates: others,
-            quorum: need,
-            attempts: Vec::new(),
-            quorum_at: None,
-        }
+        let eligible = listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
+        let mut handoff_candidates: Vec<_> = eligible.filter(|node| !locations.contains(node)).collect();
+        handoff_candidates.sort_unstable();
+        handoff_candidates.dedup();
+        let quorum = group.write_quorum(layout.width());
+        Self { group, locations, handoff_candidates, quorum, attempts: Vec::new(), quorum_at: None }
     }
 
     #[must_use]
@@ -284,43 +277,45 @@ impl GroupWrite {
 
     /// The node has answered its last PUT.
     pub fn on_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
-        let Some(open) = self.attempts.iter_mut().find(|open| open.node == node && open.answer.is_none()) else {
+        let Some(attempt) = self.attempts.iter_mut().find(|attempt| attempt.node == node && attempt.answer.is_none())
+        else {
             return;
         };
-        open.answer = Some(answer);
+        attempt.answer = Some(answer);
         if self.quorum_at.is_none() && self.stored_count() >= self.quorum {
             self.quorum_at = Some(now);
         }
     }
 
     /// The next step, with the state of the nodes now.
-    pub fn next(&mut self, now: Duration, known: impl Fn(NodeId) -> NodeState) -> WriteStep {
+    pub fn next(&mut self, now: Duration, state_of: impl Fn(NodeId) -> NodeState) -> WriteStep {
         let puts = if self.quorum_at.is_some_and(|at| now >= at + STRAGGLER_MAX) {
             Vec::new()
         } else {
-            self.begin(now, &known)
+            self.begin(now, &state_of)
         };
-        let waits = self.attempts.iter().filter(|open| self.is_awaited(open));
-        let limits = waits.flat_map(|open| [self.handoff_deadline(open, &known), self.answer_deadline(open, &known)]);
+        let waits = self.attempts.iter().filter(|attempt| self.is_awaited(attempt));
+        let limits = waits
+            .flat_map(|attempt| [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]);
         match limits.filter(|until| *until > now).min() {
             Some(until) => WriteStep::Wait { puts, until },
-            None if self.quorum_at.is_some() => WriteStep::Stored { displaced: self.displaced() },
-            None => WriteStep::Failed(self.quorum_error(&known)),
+            None if self.quorum_at.is_some() => WriteStep::Stored { displaced: self.misplaced() },
+            None => WriteStep::Failed(self.quorum_error(&state_of)),
         }
     }
 
     /// Starts a PUT for every location that no open PUT may still cover.
-    fn begin(&mut self, now: Duration, known: &impl Fn(NodeId) -> NodeState) -> Vec<MemberPut> {
+    fn begin(&mut self, now: Duration, state_of: &impl Fn(NodeId) -> NodeState) -> Vec<MemberPut> {
         let mut puts = Vec::new();
         for place in 0..self.locations.len() {
-            if !self.is_covered(place, now, known)
-                && let Some(node) = self.next_node(place, known)
+            if !self.is_covered(place, now, state_of)
+                && let Some(node) = self.next_node(place, state_of)
             {
                 puts.push(self.send(place, node, now));
             }
         }
-        let hopeful = (0..self.locations.len()).filter(|place| self.is_covered(*place, now, known)).count();
-        if hopeful < self.quorum {
+        let covered = (0..self.locations.len()).filter(|place| self.is_covered(*place, now, state_of)).count();
+        if covered < self.quorum {
             // The last resort: the state of the nodes may be wrong, and a location that answers frees its handoff node.
             for place in 0..self.locations.len() {
                 if !self.was_sent(self.locations[place]) {
@@ -337,22 +332,22 @@ impl GroupWrite {
     }
 
     /// The location itself while it is up, else a handoff node; a suspect location rather than none.
-    fn next_node(&self, place: usize, known: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
+    fn next_node(&self, place: usize, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
         let own = self.locations[place];
-        let own_if = |state| (!self.was_sent(own) && known(own) == state).then_some(own);
-        own_if(NodeState::Up).or_else(|| self.next_handoff(known)).or_else(|| own_if(NodeState::Suspect))
+        let own_if = |state| (!self.was_sent(own) && state_of(own) == state).then_some(own);
+        own_if(NodeState::Up).or_else(|| self.next_handoff(state_of)).or_else(|| own_if(NodeState::Suspect))
     }
 
-    /// The next handoff node, drawn by the key of the group so that all nodes share the load.
-    fn next_handoff(&self, known: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
-        let free = |node: &&NodeId| known(**node) == NodeState::Up && self.can_take_member(**node);
-        let drawn = |node: NodeId| {
+    /// The next handoff node, chosen by hashing the group key to spread the load.
+    fn next_handoff(&self, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
+        let free = |node: &&NodeId| state_of(**node) == NodeState::Up && self.can_take_member(**node);
+        let score = |node: NodeId| {
             let mut seed = [0; 40];
             seed[..32].copy_from_slice(&self.group.key.0);
             seed[32..].copy_from_slice(&node.0.to_be_bytes());
             (Hash::of(&seed), Reverse(node))
         };
-        self.handoff_candidates.iter().filter(free).copied().max_by_key(|node| drawn(*node))
+        self.handoff_candidates.iter().filter(free).copied().max_by_key(|node| score(*node))
     }
 
     /// Whether a member can be sent to this handoff node.
@@ -379,41 +374,43 @@ impl GroupWrite {
         (0..self.locations.len()).filter(|place| self.holder(*place).is_some()).count()
     }
 
-    fn is_covered(&self, place: usize, now: Duration, known: &impl Fn(NodeId) -> NodeState) -> bool {
-        let patient = |open: &PutAttempt| open.answer.is_none() && now < self.handoff_deadline(open, known);
-        self.holder(place).is_some() || self.attempts.iter().any(|open| open.place == place && patient(open))
+    fn is_covered(&self, place: usize, now: Duration, state_of: &impl Fn(NodeId) -> NodeState) -> bool {
+        let is_pending =
+            |attempt: &PutAttempt| attempt.answer.is_none() && now < self.handoff_deadline(attempt, state_of);
+        self.holder(place).is_some()
+            || self.attempts.iter().any(|attempt| attempt.place == place && is_pending(attempt))
     }
 
-    /// Until when no handoff node replaces this PUT.
-    fn handoff_deadline(&self, open: &PutAttempt, known: &impl Fn(NodeId) -> NodeState) -> Duration {
-        if known(open.node).is_silent() {
-            return open.started + HANDOFF_DELAY_SILENT;
+    /// When a handoff node may replace this PUT.
+    fn handoff_deadline(&self, attempt: &PutAttempt, state_of: &impl Fn(NodeId) -> NodeState) -> Duration {
+        if state_of(attempt.node).is_silent() {
+            return attempt.started + HANDOFF_DELAY_SILENT;
         }
-        self.until(open, PUT_TIMEOUT, HANDOFF_DELAY)
+        self.until(attempt, PUT_TIMEOUT, HANDOFF_DELAY)
     }
 
-    /// Until when an answer is waited for.
-    fn answer_deadline(&self, open: &PutAttempt, known: &impl Fn(NodeId) -> NodeState) -> Duration {
-        if known(open.node).is_silent() {
-            return self.until(open, PUT_TIMEOUT_SILENT, HANDOFF_DELAY_SILENT);
+    /// When this PUT times out.
+    fn answer_deadline(&self, attempt: &PutAttempt, state_of: &impl Fn(NodeId) -> NodeState) -> Duration {
+        if state_of(attempt.node).is_silent() {
+            return self.until(attempt, PUT_TIMEOUT_SILENT, HANDOFF_DELAY_SILENT);
         }
-        self.until(open, PUT_TIMEOUT, STRAGGLER_MAX)
+        self.until(attempt, PUT_TIMEOUT, STRAGGLER_MAX)
     }
 
-    /// When a PUT ends that may take `timeout`, and `longer` after the quorum.
-    fn until(&self, open: &PutAttempt, timeout: Duration, longer: Duration) -> Duration {
-        let timeout = open.started + timeout;
-        self.quorum_at.map_or(timeout, |at| timeout.min(open.started.max(at) + longer).min(at + STRAGGLER_MAX))
+    /// The deadline of a PUT: `timeout` after its start, or `grace` after the quorum if that is earlier.
+    fn until(&self, attempt: &PutAttempt, timeout: Duration, grace: Duration) -> Duration {
+        let timeout = attempt.started + timeout;
+        self.quorum_at.map_or(timeout, |at| timeout.min(attempt.started.max(at) + grace).min(at + STRAGGLER_MAX))
     }
 
     /// Whether the answer still matters.
-    fn is_awaited(&self, open: &PutAttempt) -> bool {
-        open.answer.is_none() && (self.quorum_at.is_none() || self.holder(open.place).is_none())
+    fn is_awaited(&self, attempt: &PutAttempt) -> bool {
+        attempt.answer.is_none() && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())
     }
 
-    fn displaced(&self) -> Vec<MisplacedReplica> {
-        let places = self.locations.iter().enumerate();
-        let elsewhere = places.filter_map(|(at, place)| {
+    fn misplaced(&self) -> Vec<MisplacedReplica> {
+        let locations = self.locations.iter().enumerate();
+        let elsewhere = locations.filter_map(|(at, place)| {
             let chunk = self.group.members[self.group.member_at(at)].hash;
             let handoff = self.holder(at);
             (handoff != Some(*place)).then_some(MisplacedReplica { chunk, location: *place, handoff })
@@ -421,17 +418,17 @@ impl GroupWrite {
         elsewhere.filter(|_| !injected!(HandoffNotRecorded)).collect()
     }
 
-    fn quorum_error(&self, known: &impl Fn(NodeId) -> NodeState) -> QuorumError {
+    fn quorum_error(&self, state_of: &impl Fn(NodeId) -> NodeState) -> QuorumError {
         let holders: Vec<_> = (0..self.locations.len()).filter_map(|place| self.holder(place)).collect();
         let nodes = self.locations.iter().chain(&self.handoff_candidates).filter(|node| !holders.contains(node));
-        let missing = nodes.map(|node| (*node, self.missing_reason(*node, known(*node)))).collect();
-        let (stripe, places) = (self.group.is_stripe(), self.locations.len());
-        QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations: places, missing }
+        let missing = nodes.map(|node| (*node, self.missing_reason(*node, state_of(*node)))).collect();
+        let (stripe, locations) = (self.group.is_stripe(), self.locations.len());
+        QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations, missing }
     }
 
-    fn missing_reason(&self, node: NodeId, known: NodeState) -> MissingReason {
+    fn missing_reason(&self, node: NodeId, state: NodeState) -> MissingReason {
         let last = self.attempts.iter().rfind(|sent| sent.node == node);
-        match (last.and_then(|sent| sent.answer.as_ref()), known) {
+        match (last.and_then(|sent| sent.answer.as_ref()), state) {
             (Some(PutOutcome::Full), _) => MissingReason::Full,
             (Some(PutOutcome::Failed(why)), _) => MissingReason::Failed(why.clone()),
             (_, NodeState::Suspect) => MissingReason::Suspect,

@@ -1,13 +1,13 @@
 //! Garbage collection: decides which of its own chunks a node deletes.
 //!
 //! A pass lists all chunks of the node in slices. It tracks their assets ([`guard`](super::guard)) and asks the
-//! metadata which chunks are needed. Those that are not needed wait for `drop.delay`, are asked about again, and are
-//! deleted by the log index of the second answer.
+//! metadata which chunks are needed. Unneeded chunks are queried again after `drop.delay`. The delete carries the log
+//! index of the second answer.
 //!
 //! Invariants:
 //! - An asset is tracked from before the first query until its last delete has ended.
-//! - A failed query ends the pass, and nothing is deleted by older answers.
-//! - All state is in memory. A new process decides anew, and waits a day before it deletes chunks of an asset that the
+//! - A failed query ends the pass and discards earlier answers.
+//! - All state is in memory. A new process starts over, and waits a day before it deletes chunks of an asset that the
 //!   metadata never allocated.
 //! - At most two slices are in memory.
 
@@ -26,13 +26,13 @@ use crate::storage::chunk::ChunkKey;
 
 /// Chunks that are listed and queried at a time.
 pub const SLICE_KEYS_MAX: usize = 100_000;
-/// With so many chunks to delete a pass stops listing and deletes them.
+/// A pass stops listing and starts deleting at this many garbage chunks.
 const GARBAGE_KEYS_MAX: usize = 100_000;
 /// Chunks that are deleted together.
 const DELETE_BATCH_KEYS: usize = 64;
 /// How long chunks of an asset that was never allocated are kept.
 const UNALLOCATED_GRACE: Duration = Duration::from_secs(24 * 3_600);
-/// Such assets in memory; chunks of any others stay.
+/// Maximum number of unallocated assets remembered. Chunks of further ones are kept.
 const UNALLOCATED_ASSETS_MAX: usize = 10_000;
 /// Shortest pause between two passes, unless the delay is shorter.
 const IDLE_DELAY_MIN: Duration = Duration::from_secs(60);
@@ -53,7 +53,7 @@ pub enum GcStep {
     QueryMetadata {
         assets: BTreeSet<AssetId>,
     },
-    /// Delete these, unless a sender knew more than this log index.
+    /// Delete these, unless a sender had a higher log index.
     Delete {
         keys: Vec<ChunkKey>,
         decided_at_index: u64,
@@ -64,12 +64,12 @@ type Chunks = BTreeMap<AssetId, Vec<ChunkHash>>;
 
 #[derive(Debug)]
 enum Phase {
-    Rest,
+    Idle,
     List,
-    Ask { slice: Chunks },
+    Query { slice: Chunks },
     Delay,
-    AskAgain,
-    Drop { decided_at: u64 },
+    Recheck,
+    Delete { decided_at: u64 },
 }
 
 /// Garbage collection of one node.
@@ -85,9 +85,9 @@ pub struct GcPlanner {
     garbage: Chunks,
     /// Assets that were never allocated, and when that was first seen.
     never_allocated: BTreeMap<AssetId, Duration>,
-    /// Those of them that this pass has seen.
+    /// Unallocated assets seen in this pass.
     unallocated_seen: BTreeSet<AssetId>,
-    /// How long the pass has worked, and since when it works.
+    /// Active time of the pass, and the start of the current active period.
     active_time: Duration,
     active_since: Duration,
     passes: u64,
@@ -97,7 +97,7 @@ impl GcPlanner {
     #[must_use]
     pub fn new(now: Duration) -> Self {
         Self {
-            phase: Phase::Rest,
+            phase: Phase::Idle,
             since: now,
             after: None,
             has_more: false,
@@ -112,27 +112,28 @@ impl GcPlanner {
 
     /// The next step. It is repeated until its result is given.
     pub fn next_step(&mut self, now: Duration, delay: Duration) -> GcStep {
-        let passed = now.saturating_sub(self.since);
+        let elapsed = now.saturating_sub(self.since);
         match &self.phase {
-            Phase::Rest => {
-                let rest = IDLE_DELAY_MIN.min(delay).max(self.active_time * IDLE_DELAY_FACTOR).min(IDLE_DELAY_MAX);
-                if passed < rest {
-                    return GcStep::Wait(rest - passed);
+            Phase::Idle => {
+                let idle_delay =
+                    IDLE_DELAY_MIN.min(delay).max(self.active_time * IDLE_DELAY_FACTOR).min(IDLE_DELAY_MAX);
+                if elapsed < idle_delay {
+                    return GcStep::Wait(idle_delay - elapsed);
                 }
                 (self.after, self.active_time, self.active_since) = (None, Duration::ZERO, now);
                 self.phase = Phase::List;
             }
-            Phase::Delay if passed < delay => return GcStep::Wait(delay - passed),
+            Phase::Delay if elapsed < delay => return GcStep::Wait(delay - elapsed),
             Phase::Delay => {
                 self.active_since = now;
-                self.phase = Phase::AskAgain;
+                self.phase = Phase::Recheck;
             }
             _ => {}
         }
         match &self.phase {
-            Phase::Ask { slice } => GcStep::QueryMetadata { assets: slice.keys().copied().collect() },
-            Phase::AskAgain => GcStep::QueryMetadata { assets: self.tracked_assets() },
-            Phase::Drop { decided_at } => {
+            Phase::Query { slice } => GcStep::QueryMetadata { assets: slice.keys().copied().collect() },
+            Phase::Recheck => GcStep::QueryMetadata { assets: self.tracked_assets() },
+            Phase::Delete { decided_at } => {
                 let decided_at = *decided_at;
                 let keys = self.take_delete_batch();
                 if !keys.is_empty() {
@@ -141,7 +142,7 @@ impl GcPlanner {
                 self.continue_after_deletes(now);
                 self.next_step(now, delay)
             }
-            Phase::Rest | Phase::List | Phase::Delay => GcStep::List { after: self.after },
+            Phase::Idle | Phase::List | Phase::Delay => GcStep::List { after: self.after },
         }
     }
 
@@ -153,7 +154,7 @@ impl GcPlanner {
         for key in keys {
             slice.entry(key.asset).or_default().push(key.hash);
         }
-        self.phase = Phase::Ask { slice };
+        self.phase = Phase::Query { slice };
         if keys.is_empty() {
             self.continue_scan(now);
         }
@@ -163,31 +164,31 @@ impl GcPlanner {
     /// `index` and was read after the assets were tracked.
     ///
     /// # Errors
-    /// The first of `wants`, which ends the pass.
+    /// The first error of `desired`. It ends the pass.
     pub fn apply_desired_chunks<E>(
         &mut self,
         index: u64,
-        mut wants: impl FnMut(AssetId) -> Result<DesiredChunks, E>,
+        mut desired: impl FnMut(AssetId) -> Result<DesiredChunks, E>,
         now: Duration,
     ) -> Result<(), E> {
-        let again = matches!(self.phase, Phase::AskAgain);
-        let asked = match std::mem::replace(&mut self.phase, Phase::Rest) {
-            Phase::Ask { slice } => slice,
-            Phase::AskAgain => std::mem::take(&mut self.garbage),
+        let is_recheck = matches!(self.phase, Phase::Recheck);
+        let queried = match std::mem::replace(&mut self.phase, Phase::Idle) {
+            Phase::Query { slice } => slice,
+            Phase::Recheck => std::mem::take(&mut self.garbage),
             other => {
                 self.phase = other;
                 return Ok(());
             }
         };
-        for (asset, mut hashes) in asked {
-            let wants = wants(asset).inspect_err(|_| self.abort_pass(now))?;
-            self.retain_garbage(asset, &mut hashes, &wants, now);
+        for (asset, mut hashes) in queried {
+            let desired = desired(asset).inspect_err(|_| self.abort_pass(now))?;
+            self.retain_garbage(asset, &mut hashes, &desired, now);
             if !hashes.is_empty() {
                 self.garbage.entry(asset).or_default().append(&mut hashes);
             }
         }
-        if again {
-            self.phase = Phase::Drop { decided_at: index };
+        if is_recheck {
+            self.phase = Phase::Delete { decided_at: index };
         } else {
             self.continue_scan(now);
         }
@@ -198,14 +199,14 @@ impl GcPlanner {
     pub fn abort_pass(&mut self, now: Duration) {
         self.garbage.clear();
         self.unallocated_seen.clear();
-        (self.phase, self.since) = (Phase::Rest, now);
+        (self.phase, self.since) = (Phase::Idle, now);
     }
 
     /// Assets that have to stay tracked.
     #[must_use]
     pub fn tracked_assets(&self) -> BTreeSet<AssetId> {
-        let asked = if let Phase::Ask { slice } = &self.phase { Some(slice) } else { None };
-        asked.into_iter().chain([&self.garbage]).flat_map(BTreeMap::keys).copied().collect()
+        let queried = if let Phase::Query { slice } = &self.phase { Some(slice) } else { None };
+        queried.into_iter().chain([&self.garbage]).flat_map(BTreeMap::keys).copied().collect()
     }
 
     #[must_use]
@@ -221,15 +222,15 @@ impl GcPlanner {
 
     #[must_use]
     pub fn is_idle(&self) -> bool {
-        matches!(self.phase, Phase::Rest)
+        matches!(self.phase, Phase::Idle)
     }
 
     /// Keeps in `hashes` what can be deleted.
-    fn retain_garbage(&mut self, asset: AssetId, hashes: &mut Vec<ChunkHash>, wants: &DesiredChunks, now: Duration) {
-        if *wants != DesiredChunks::Unallocated {
+    fn retain_garbage(&mut self, asset: AssetId, hashes: &mut Vec<ChunkHash>, desired: &DesiredChunks, now: Duration) {
+        if *desired != DesiredChunks::Unallocated {
             self.never_allocated.remove(&asset);
         }
-        match wants {
+        match desired {
             DesiredChunks::All => hashes.clear(),
             DesiredChunks::Nothing => {}
             DesiredChunks::Only(needed) => hashes.retain(|hash| !needed.contains(hash)),
@@ -273,7 +274,7 @@ impl GcPlanner {
         let seen = std::mem::take(&mut self.unallocated_seen);
         self.never_allocated.retain(|asset, _| seen.contains(asset));
         self.active_time += now.saturating_sub(self.active_since);
-        (self.phase, self.since) = (Phase::Rest, now);
+        (self.phase, self.since) = (Phase::Idle, now);
     }
 
     fn take_delete_batch(&mut self) -> Vec<ChunkKey> {

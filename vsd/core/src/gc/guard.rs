@@ -1,15 +1,15 @@
 //! Keeps garbage collection from deleting a chunk that a sender with newer metadata relies on.
 //!
-//! A sender that stores or checks a chunk names the log index that it has applied. A decision to delete, made at some
-//! log index, is void when a sender knew more: the chunk may be needed again.
+//! A sender that stores or checks a chunk includes its applied log index. A higher index than that of a delete decision
+//! voids the decision: the chunk may be needed again.
 //!
 //! A delete starts here, which checks the decision, and ends here. A request for a chunk is recorded here, waits for
-//! deletes under way, and then looks for the chunk. So one of them always knows of the other:
+//! deletes in flight, and then looks for the chunk. So one of them always knows of the other:
 //! - A request before the check makes the delete void.
 //! - A request after the check waits until the delete has ended, and does not find the chunk.
 //!
-//! Nothing is deleted of an asset that is not tracked. Requests from before the tracking cannot have a higher index
-//! than a decision by a later linearizable read.
+//! Chunks of untracked assets are never deleted. A request from before tracking began cannot have a higher index than a
+//! decision based on a later linearizable read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ pub struct DeleteDecision {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DeleteBatchId(u64);
 
-/// Recorded requests and deletes under way.
+/// Recorded requests and deletes in flight.
 #[derive(Clone, Debug, Default)]
 pub struct GcFence {
     /// The highest log index of a sender, by tracked asset.
@@ -57,7 +57,7 @@ impl GcFence {
         }
     }
 
-    /// Starts the deletes whose decisions are not void, and tells which those are.
+    /// Starts the deletes whose decisions are still valid, and returns which those are.
     pub fn begin_deletes(&mut self, decisions: &[DeleteDecision]) -> (DeleteBatchId, Vec<bool>) {
         let is_void = |heard: &u64, decision: &DeleteDecision| *heard > decision.index && !injected!(GcIgnoresIndex);
         let holds = |decision: &DeleteDecision| {
@@ -71,12 +71,12 @@ impl GcFence {
         (batch, hold)
     }
 
-    /// These deletes were made, or failed.
+    /// These deletes completed or failed.
     pub fn end_deletes(&mut self, batch: DeleteBatchId) {
         self.in_hand.remove(&batch);
     }
 
-    /// Deletes of the asset that are under way.
+    /// Deletes of the asset that are in flight.
     #[must_use]
     pub fn in_flight(&self, asset: AssetId) -> BTreeSet<DeleteBatchId> {
         self.in_hand.iter().filter(|(_, assets)| assets.contains(&asset)).map(|(batch, _)| *batch).collect()

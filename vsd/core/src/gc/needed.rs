@@ -1,8 +1,8 @@
 //! Which chunks a node has to keep. Garbage collection, repair and replica counts share this rule.
 //!
-//! A chunk is needed on a node while its asset is being written, when any layout from the one of the asset to the
-//! current one places it there, or when the node is the handoff for it. In doubt a chunk is needed. So are all chunks
-//! of an asset that is placed by a layout of an earlier incarnation: the lost log entries may have moved them.
+//! A node needs a chunk while its asset is being written, when any layout from the asset's to the current one places it
+//! there, or when the node is its handoff. Uncertain cases count as needed. So do all chunks of an asset placed by a
+//! layout of an earlier incarnation: the lost log entries may have moved them.
 
 #[cfg(test)]
 mod tests;

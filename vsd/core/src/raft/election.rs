@@ -65,7 +65,7 @@ impl ElectionTimer {
         now_ms >= self.due_ms
     }
 
-    /// Whether this node, with the last log entry `mine`, would vote for one with `theirs`.
+    /// Whether this node, with the last log entry `mine`, would vote for a candidate with `theirs`.
     #[must_use]
     pub fn would_grant_vote<L: Ord>(&self, now_ms: u64, mine: L, theirs: L) -> bool {
         let hears_leader =

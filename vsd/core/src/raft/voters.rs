@@ -2,8 +2,8 @@
 //!
 //! Invariants:
 //! - One change at a time, and only with a quorum of running voters before and after it.
-//! - A voter that is down is replaced when another node is ready; it never makes the voters fewer. A removed voter does
-//!   when no node is ready.
+//! - A voter that is down is replaced when another node is ready; the set never shrinks for it. It shrinks for a
+//!   removed voter when no node is ready.
 //! - A new voter is added before the old one goes.
 
 use std::{cmp::Reverse, collections::BTreeSet};
@@ -104,7 +104,7 @@ fn ids<'a>(members: impl Iterator<Item = &'a ClusterMember>) -> BTreeSet<NodeId>
     members.map(|member| member.node).collect()
 }
 
-/// Whether a majority runs, both of the current and of the next voters.
+/// Whether a majority of both the current and the next voters is running.
 fn has_quorum(members: &[ClusterMember], next: &BTreeSet<NodeId>) -> bool {
     let running =
         |votes: &dyn Fn(&ClusterMember) -> bool| members.iter().filter(|member| member.is_up && votes(member)).count();
@@ -180,11 +180,11 @@ mod tests {
         );
         let removed = now.iter().map(find).any(|member| !member.is_eligible);
         if VOTER_COUNTS.contains(&now.len()) && !removed {
-            assert!(next.len() > now.len(), "nobody is dropped for being down: {members:?}");
+            assert!(next.len() > now.len(), "no voter is dropped for being down: {members:?}");
         }
         if next.len() > now.len() && !VOTER_COUNTS.contains(&next.len()) {
             let lost = |member: &ClusterMember| !member.is_up && member.down_ms > GRACE_MS;
-            assert!(now.iter().map(find).any(|member| !member.is_eligible || lost(member)), "somebody is replaced");
+            assert!(now.iter().map(find).any(|member| !member.is_eligible || lost(member)), "a voter is replaced");
             assert_eq!(come.len(), 1);
         }
     }
@@ -258,7 +258,7 @@ mod tests {
         let learn = |id| MembershipChange::AddLearner(NodeId(id));
         assert_eq!(run(&mut members), [learn(2), learn(3), set(&[1, 2, 3])]);
         (members[1].is_up, members[1].down_ms) = (false, GRACE_MS + 1);
-        assert_eq!(run(&mut members), [], "nobody could replace it");
+        assert_eq!(run(&mut members), [], "no node could replace it");
         members.push(new(4));
         assert_eq!(run(&mut members), [learn(4), set(&[1, 2, 3, 4]), set(&[1, 3, 4])]);
         members[1].is_up = true;

@@ -35,7 +35,8 @@ pub enum InvalidChunk {
 impl VerifiedChunk {
     /// Hashes `bytes` and compares with `name`. About 1.4 ms for the largest chunk.
     ///
-    /// # Errors When the length is invalid or the hash differs.
+    /// # Errors
+    /// When the length is invalid or the hash differs.
     pub fn verify(bytes: Bytes, name: ChunkHash) -> Result<Self, InvalidChunk> {
         if bytes.is_empty() {
             return Err(InvalidChunk::Empty);

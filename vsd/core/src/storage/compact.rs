@@ -52,7 +52,8 @@ impl<D: Disk> Compaction<D> {
     /// Selects the superblock with the most garbage, if that is at least `garbage_percent_min` of its disk space.
     /// Ignores those in `skip`. Reads footers, so this may take long.
     ///
-    /// # Errors When the disk does not report the size of a file.
+    /// # Errors
+    /// When the disk does not report the size of a file.
     pub fn plan(reader: &EngineReader<D>, garbage_percent_min: u8, skip: &BTreeSet<u32>) -> io::Result<Option<Self>> {
         if reader.0.read_only_reason().is_some() {
             return Ok(None);

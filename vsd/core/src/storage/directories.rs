@@ -49,20 +49,20 @@ mod tests {
     #[test]
     fn read_only_directory_reports_its_size_but_no_free_space() {
         let space = DiskSpace { total: 1_000, free: 600 };
-        let well = DirHealth { space: Some(space), ..DirHealth::default() };
-        let refuses = DirHealth { is_read_only: true, ..well };
+        let healthy = DirHealth { space: Some(space), ..DirHealth::default() };
+        let refuses = DirHealth { is_read_only: true, ..healthy };
         assert_eq!(
-            (well.usable_space(), well.available_bytes(95), well.write_preference(95)),
+            (healthy.usable_space(), healthy.available_bytes(95), healthy.write_preference(95)),
             (Some(space), Some(550), WritePreference::Healthy)
         );
         let nothing_free = DiskSpace { free: 0, ..space };
         let found = (refuses.usable_space(), refuses.available_bytes(95), refuses.write_preference(95));
         assert_eq!(found, (Some(nothing_free), Some(0), WritePreference::ReadOnly));
-        assert_eq!(well.write_preference(40), WritePreference::Full);
+        assert_eq!(healthy.write_preference(40), WritePreference::Full);
         assert_eq!(
             DirHealth { is_slow: true, ..refuses }.write_preference(40),
             WritePreference::Slow,
-            "whoever asks it waits"
+            "requests to it hang"
         );
         assert_eq!(DirHealth { is_read_only: true, ..DirHealth::default() }.available_bytes(95), Some(0));
         assert_eq!(DirHealth::default().available_bytes(95), None, "its disk does not say");
@@ -96,8 +96,8 @@ pub fn rank_dirs(key: &ChunkKey, candidates: &[DirCandidate]) -> Vec<usize> {
     if candidates.len() > 1 {
         let scores: Vec<_> = candidates.iter().map(|candidate| score(key, candidate)).collect();
         order.sort_by(|&a, &b| {
-            let by_standing = candidates[a].preference.cmp(&candidates[b].preference);
-            by_standing.then_with(|| scores[b].total_cmp(&scores[a]))
+            let by_preference = candidates[a].preference.cmp(&candidates[b].preference);
+            by_preference.then_with(|| scores[b].total_cmp(&scores[a]))
         });
     }
     order
@@ -130,8 +130,8 @@ mod pick_tests {
 
     #[test]
     fn chunks_spread_by_capacity_and_a_new_directory_takes_only_its_share() {
-        let well = |dir, capacity| candidate(dir, WritePreference::Healthy, capacity);
-        let (two, three) = ([well(1, 100), well(2, 300)], [well(1, 100), well(2, 300), well(7, 400)]);
+        let healthy = |dir, capacity| candidate(dir, WritePreference::Healthy, capacity);
+        let (two, three) = ([healthy(1, 100), healthy(2, 300)], [healthy(1, 100), healthy(2, 300), healthy(7, 400)]);
         let first = |candidates: &[DirCandidate], nth| candidates[rank_dirs(&key(nth), candidates)[0]].dir;
         let chunks = 4_000;
         let (mut counts, mut moved) = ([0_u32; 8], 0);

@@ -15,7 +15,7 @@ pub struct DiskSpace {
 }
 
 impl DiskSpace {
-    /// How much chunks may still use until the file system is this full.
+    /// Bytes available for chunks until the file system is `full_percent` full.
     #[must_use]
     pub fn available_bytes(self, full_percent: u8) -> u64 {
         let limit = (u128::from(self.total) * u128::from(full_percent)).div_ceil(100);
@@ -50,7 +50,7 @@ pub trait Disk: Debug + Send + Sync {
     /// Allocates blocks, so that writing to the range cannot find the disk full. The file keeps its length. Fails with
     /// [`io::ErrorKind::Unsupported`] if the file system cannot do that.
     fn allocate(&self, file: &Self::File, offset: u64, bytes: u64) -> io::Result<()>;
-    /// Sets the file's length and frees all blocks behind it, including allocated ones.
+    /// Sets the file's length and frees all blocks past it, including allocated ones.
     fn truncate(&self, file: &Self::File, length: u64) -> io::Result<()>;
     /// Disk space of the file, without holes, with allocated blocks.
     fn allocated_bytes(&self, file: &Self::File) -> io::Result<u64>;
@@ -70,8 +70,8 @@ pub struct EngineConfig {
     pub dir: DirId,
     /// Random bytes, from which the salts of new superblocks are derived.
     pub seed: [u8; 32],
-    /// An earlier fsync failed and nobody has checked the directory since. It takes no writes, and serves only what is
-    /// durable for certain.
+    /// An earlier fsync failed and the directory is still unchecked. It rejects writes and serves only data known to be
+    /// durable.
     pub failed_fsync: bool,
     /// Chunks are rejected while the disk is at least this full. Deletes and compaction continue.
     pub full_percent: u8,

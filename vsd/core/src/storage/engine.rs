@@ -27,7 +27,7 @@ use super::{
 };
 use crate::mutants::injected;
 
-/// The most payload bytes that should share an fsync. More would take longer than a tenth of a second.
+/// Maximum payload bytes per fsync. More would take over 100 ms.
 pub const GROUP_BYTES_MAX: usize = 16 << 20;
 
 /// Why a compacted superblock still exists.
@@ -62,8 +62,9 @@ pub struct Engine<D: Disk> {
 impl<D: Disk> Engine<D> {
     /// Opens a directory, which may be empty, and recovers its contents.
     ///
-    /// # Errors When the directory belongs to another node or a newer release, or is unreadable. Damaged files are no
-    /// error: they are reported, and everything else is served.
+    /// # Errors
+    /// When the directory belongs to another node or a newer release, or is unreadable. Damaged files are no error:
+    /// they are reported, and everything else is served.
     pub fn open(disk: D, config: EngineConfig) -> Result<(Self, RecoveryReport), OpenError> {
         let config =
             EngineConfig { superblock_bytes_max: config.superblock_bytes_max.min(SUPERBLOCK_BYTES_MAX), ..config };
@@ -72,17 +73,16 @@ impl<D: Disk> Engine<D> {
             recovery::recover(&shared, &config)?;
         let spare = empty.and_then(|superblock| SpareSuperblock::new(&shared, superblock, &config).ok());
         let first_number = spare.as_ref().map_or(next_number, |spare| spare.superblock.number);
-        let (tail, carried) = (None, BTreeSet::new());
         let mut engine = Self {
             shared,
             config,
             next_number,
-            active: tail,
+            active: None,
             spare,
             unsealed,
             first_number,
             is_dir_synced,
-            moved_tombstones: carried,
+            moved_tombstones: BTreeSet::new(),
         };
         // chunks are accepted only while the reserve is complete
         if engine.ensure_spare().is_ok() && engine.has_reserve() {
@@ -127,18 +127,19 @@ impl<D: Disk> Engine<D> {
 
     /// Removes a superblock after everything live was moved out of it. Returns the freed bytes.
     ///
-    /// # Errors When it still holds live records, or the directory is read-only. It is unchanged then.
+    /// # Errors
+    /// When it still holds live records, or the directory is read-only. It is unchanged then.
     pub fn retire(&mut self, compaction: &Compaction<D>) -> Result<u64, RetireError> {
         let number = compaction.superblock();
         self.check_writable()?;
-        let Some(held) = self.shared.state().files.entry(number).cloned() else { return Ok(0) };
-        let carried = |(key, sequence): &(ChunkKey, u64)| self.moved_tombstones.contains(&(number, *key, *sequence));
-        let left = compaction.tombstones().filter(|tombstone| !carried(tombstone)).count();
-        let in_use = held.stats.live_chunks > 0 && !injected!(LiveNotCounted);
-        if in_use || left > 0 || !held.stats.sealed {
-            return Err(RetireError::InUse { live_chunks: held.stats.live_chunks, tombstones: left });
+        let Some(file_entry) = self.shared.state().files.entry(number).cloned() else { return Ok(0) };
+        let is_moved = |(key, sequence): &(ChunkKey, u64)| self.moved_tombstones.contains(&(number, *key, *sequence));
+        let left = compaction.tombstones().filter(|tombstone| !is_moved(tombstone)).count();
+        let in_use = file_entry.stats.live_chunks > 0 && !injected!(LiveNotCounted);
+        if in_use || left > 0 || !file_entry.stats.sealed {
+            return Err(RetireError::InUse { live_chunks: file_entry.stats.live_chunks, tombstones: left });
         }
-        let freed = held.info(&self.shared.disk).allocated_bytes;
+        let freed = file_entry.info(&self.shared.disk).allocated_bytes;
         match self.shared.disk.remove(&file_name(number)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.failed(error).into()),
             _ => {}
@@ -226,8 +227,8 @@ impl<D: Disk> Engine<D> {
     /// was ever found damaged, or if a tombstone of it may reappear at the next open.
     fn is_stored_durably(&self, put: &Put) -> bool {
         let key = &put.key();
-        let is_doubted = self.shared.suspect_chunks().contains(key) && !injected!(SuspectForgotten);
-        if is_doubted || self.shared.damaged().contains(key) {
+        let is_suspect = self.shared.suspect_chunks().contains(key) && !injected!(SuspectForgotten);
+        if is_suspect || self.shared.damaged().contains(key) {
             return false;
         }
         let state = self.shared.state();
@@ -337,7 +338,7 @@ impl<D: Disk> Engine<D> {
                 Ok(entry) => batch.push(entry),
                 Err(error) if batch.is_empty() => {
                     if !is_full(&error) {
-                        // the next write uses another place, whatever is wrong with this one
+                        // the fault may be local to this file, so the next write uses another
                         self.seal_tail();
                     }
                     return Err(self.failed(error));
@@ -378,21 +379,22 @@ impl<D: Disk> Engine<D> {
             }
         }
         drop(state);
-        let (mut damaged, mut in_doubt) = (self.shared.damaged(), self.shared.suspect_chunks());
+        let (mut damaged, mut suspect) = (self.shared.damaged(), self.shared.suspect_chunks());
         for record in records.iter().filter(|record| !matches!(record.op, WriteOp::Move(_))) {
             damaged.remove(&record.op.key());
-            in_doubt.remove(&record.op.key());
+            suspect.remove(&record.op.key());
         }
         obsolete
     }
 
     /// Frees the blocks of records, except those with their headers.
     fn punch(&self, obsolete: Vec<PackedLocation>) {
-        for place in obsolete {
-            let bytes = record_bytes(place.payload_bytes()) - BLOCK_BYTES;
-            let Some(superblock) = self.shared.state().files.get(place.number()).cloned() else { continue };
+        for old_location in obsolete {
+            let bytes = record_bytes(old_location.payload_bytes()) - BLOCK_BYTES;
+            let Some(superblock) = self.shared.state().files.get(old_location.number()).cloned() else { continue };
             // if that fails, compaction frees them later
-            if bytes > 0 && self.shared.disk.punch(&superblock.file, place.offset() + BLOCK_BYTES, bytes).is_ok() {
+            if bytes > 0 && self.shared.disk.punch(&superblock.file, old_location.offset() + BLOCK_BYTES, bytes).is_ok()
+            {
                 self.shared.counters.punched_bytes.fetch_add(bytes, Relaxed);
             }
         }
@@ -525,9 +527,9 @@ fn op_identity(op: &WriteOp) -> OpIdentity {
 
 /// How many of the first `ops` are independent, because each changes another chunk.
 fn independent_prefix(ops: &[WriteOp]) -> usize {
-    let mut names: HashSet<OpIdentity> = HashSet::new();
+    let mut identities: HashSet<OpIdentity> = HashSet::new();
     let mut keys: HashSet<ChunkKey> = HashSet::new();
-    let conflict = ops.iter().position(|op| names.insert(op_identity(op)) && !keys.insert(op.key()));
+    let conflict = ops.iter().position(|op| identities.insert(op_identity(op)) && !keys.insert(op.key()));
     conflict.unwrap_or(ops.len())
 }
 

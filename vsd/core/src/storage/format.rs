@@ -6,12 +6,12 @@
 //! | offset | content |
 //! |---|---|
 //! | 0 | file header |
-//! | 4096 | the same file header again: without the salt no record could be told from chance |
+//! | 4096 | copy of the file header: no record can be verified without the salt |
 //! | 8192 | records, each starting on a multiple of 4096, padded with zeros to the next |
 //! | … | footer, once sealed; nothing is appended after it |
 //!
-//! Blocks may be allocated behind the end of an unsealed file: they are the reserve for tombstones on a full disk, and
-//! no part of it. Of a chunk that was deleted or moved all blocks but the first may be a hole.
+//! Blocks may be allocated past the end of an unsealed file, as a reserve for tombstones on a full disk. They are not
+//! part of the file. All blocks of a deleted or moved chunk except the first may be a hole.
 //!
 //! File header, 4096 bytes. Magic, version and CRC stay where they are in every later version, so that an older
 //! release can tell a newer file from a damaged one.

@@ -29,7 +29,7 @@ use super::{
 #[derive(Clone, Copy, Debug)]
 pub struct CheckOptions {
     pub dir: DirId,
-    /// An earlier fsync failed, so only what is durable for certain counts as stored.
+    /// An earlier fsync failed, so only what is known to be durable counts as stored.
     pub failed_fsync: bool,
     /// Whether every payload is read from the device, or only the headers of sealed records.
     pub reads_payloads: bool,
@@ -230,7 +230,8 @@ struct Checker<'a, D: Disk> {
 
 /// Reads a directory and reports what is wrong with it. `progress` receives the bytes of checked files.
 ///
-/// # Errors When the directory cannot be read at all.
+/// # Errors
+/// When the directory cannot be read at all.
 pub fn check<D: Disk>(disk: &D, check: CheckOptions, progress: &mut dyn FnMut(u64)) -> io::Result<CheckReport> {
     let (entries, suspects, checked) = (Vec::new(), Vec::new(), CheckReport::default());
     let mut checking = Checker { disk, check, progress, entries, suspects, checked };
@@ -313,9 +314,9 @@ impl<D: Disk> Checker<'_, D> {
     /// Compares the entries of a valid footer with the headers of their records.
     fn check_headers(&mut self, file: &OpenSuperblock<D::File>, entries: Vec<FooterEntry>) {
         for entry in entries {
-            let is_there =
+            let is_present =
                 file.header_at(self.disk, entry.offset).is_some_and(|header| header.entry(entry.offset) == entry);
-            self.entry(file.number, &entry, is_there);
+            self.entry(file.number, &entry, is_present);
         }
     }
 
@@ -323,8 +324,8 @@ impl<D: Disk> Checker<'_, D> {
     fn check_sealed(&mut self, file: &OpenSuperblock<D::File>, entries: Vec<FooterEntry>, end: u64, quarantined: bool) {
         let (scan, mut sound) = self.scan(file, end);
         for entry in entries {
-            let is_there = sound.remove(&entry.offset).is_some_and(|found| found == entry);
-            self.entry(file.number, &entry, is_there);
+            let is_present = sound.remove(&entry.offset).is_some_and(|found| found == entry);
+            self.entry(file.number, &entry, is_present);
         }
         if !sound.is_empty() {
             self.add_issue(SuperblockIssue::UnlistedRecords { superblock: file.number, records: sound.len() });
@@ -338,8 +339,8 @@ impl<D: Disk> Checker<'_, D> {
     }
 
     /// Adds an entry to the index, or to the suspects.
-    fn entry(&mut self, superblock: u32, entry: &FooterEntry, is_sound: bool) {
-        if is_sound {
+    fn entry(&mut self, superblock: u32, entry: &FooterEntry, is_valid: bool) {
+        if is_valid {
             self.entries.push(IndexEntry::new(superblock, entry));
         } else {
             let bytes = record_bytes(entry.payload_bytes);
@@ -455,8 +456,8 @@ impl<D: Disk> Checker<'_, D> {
 /// With `config.failed_fsync` everything is synced first and then read from the device, because the page cache may
 /// differ from it. If that succeeds, the directory can be used normally again.
 ///
-/// # Errors When the directory is not writable by this release, or a sync fails. Nothing or only a part is repaired
-/// then.
+/// # Errors
+/// When the directory is not writable by this release, or a sync fails. Nothing or only a part is repaired then.
 pub fn fix<D: Disk>(disk: D, config: &EngineConfig) -> Result<RecoveryReport, OpenError> {
     let io = |file: &str| {
         let file = file.to_owned();

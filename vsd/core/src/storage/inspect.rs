@@ -74,7 +74,7 @@ pub enum PayloadStatus {
     BadCrc,
     /// The CRC-32C matches, but the SHA-256 differs.
     BadHash,
-    /// Its blocks were freed: everything behind the header's block is zero.
+    /// Its blocks were freed: everything after the header's block is zero.
     Punched,
     Unreadable,
 }
@@ -112,21 +112,24 @@ pub struct SuperblockContents {
 
 /// The numbers of all superblock files, in order.
 ///
-/// # Errors When the directory cannot be read.
+/// # Errors
+/// When the directory cannot be read.
 pub fn superblock_numbers<D: Disk>(disk: &D) -> io::Result<Vec<u32>> {
     let mut numbers: Vec<u32> = disk.list()?.iter().filter_map(|name| file_number(name)).collect();
     numbers.sort_unstable();
     Ok(numbers)
 }
 
-/// # Errors When it has no valid header.
+/// # Errors
+/// When it has no valid header.
 pub fn open_by_number<D: Disk>(disk: &D, number: u32) -> Result<OpenSuperblock<D::File>, InspectError> {
     open_superblock(disk, &file_name(number))
 }
 
 /// Opens a file with any name.
 ///
-/// # Errors When it has no valid header.
+/// # Errors
+/// When it has no valid header.
 pub fn open_superblock<D: Disk>(disk: &D, name: &str) -> Result<OpenSuperblock<D::File>, InspectError> {
     let file = disk.open(name)?;
     let file_bytes = disk.size(&file)?;
@@ -279,7 +282,7 @@ pub(crate) fn matches_hash(header: &RecordHeader, payload: &[u8]) -> bool {
     header.kind == StoredKind::Tombstone || Hash::of(payload) == header.key.hash
 }
 
-/// Whether all of the payload behind the header's block is zero.
+/// Whether all of the payload after the header's block is zero.
 fn is_punched(payload: &[u8]) -> bool {
     let first = usize::try_from(BLOCK_BYTES).map_or(usize::MAX, |block| block - RECORD_HEADER_BYTES);
     payload.get(first..).is_some_and(|rest| !rest.is_empty() && rest.iter().all(|byte| *byte == 0))
@@ -288,7 +291,8 @@ fn is_punched(payload: &[u8]) -> bool {
 /// Every record of the `wanted` chunks in a directory with its checked payload, by version. `skipped` receives files
 /// that cannot be opened.
 ///
-/// # Errors When the directory cannot be read.
+/// # Errors
+/// When the directory cannot be read.
 pub fn find_records<D: Disk>(
     disk: &D,
     wanted: impl Fn(&ChunkKey) -> bool,
@@ -314,7 +318,8 @@ pub type RecordVersion = (u64, u32, u64);
 /// The versions of the newest records of the `wanted` chunks in the data directory `dir`, by key. Ignores what is
 /// unreadable.
 ///
-/// # Errors When the directory cannot be read.
+/// # Errors
+/// When the directory cannot be read.
 pub fn newest_versions<D: Disk>(
     disk: &D,
     dir: DirId,

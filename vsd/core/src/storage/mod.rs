@@ -1,6 +1,6 @@
 //! The storage engine of a data directory, which stores chunks in append-only superblocks.
 //!
-//! [`Engine`](engine::Engine) is the single writer. [`EngineReader`](reader::EngineReader) is cloned for everybody else
+//! [`Engine`](engine::Engine) is the single writer. [`EngineReader`](reader::EngineReader) is cloned for each reader
 //! and never waits for an fsync. Both access files through the trait [`Disk`](disk::Disk), so tests run the same engine
 //! as the daemon.
 //!

@@ -26,7 +26,7 @@ pub(crate) struct PooledBuffer {
 impl BufferPool {
     /// A buffer of `length` bytes with old contents.
     pub(crate) fn take(self: &Arc<Self>, length: usize) -> PooledBuffer {
-        // few sizes, so that buffers can be reused; pages behind the length are never touched
+        // few sizes, so that buffers can be reused; pages past the length are never touched
         let size = length.next_power_of_two();
         let mut idle = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let fitting = idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));

@@ -78,7 +78,7 @@ pub(crate) struct EngineShared<D: Disk> {
     damaged: Mutex<BTreeSet<ChunkKey>>,
     /// Chunks with a failed delete. Its tombstone may be on disk anyway, so they are safe only when they are written
     /// again.
-    in_doubt: Mutex<HashSet<ChunkKey>>,
+    suspect: Mutex<HashSet<ChunkKey>>,
     pool: Arc<BufferPool>,
 }
 
@@ -92,7 +92,7 @@ impl<D: Disk> EngineShared<D> {
             counters: EngineCounters::default(),
             reserve_bytes: AtomicU64::new(0),
             damaged: Mutex::default(),
-            in_doubt: Mutex::default(),
+            suspect: Mutex::default(),
             pool: Arc::default(),
         }
     }
@@ -111,7 +111,7 @@ impl<D: Disk> EngineShared<D> {
     }
 
     pub(crate) fn suspect_chunks(&self) -> MutexGuard<'_, HashSet<ChunkKey>> {
-        self.in_doubt.lock().unwrap_or_else(PoisonError::into_inner)
+        self.suspect.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn mark_damaged(&self, key: ChunkKey) {
@@ -202,10 +202,10 @@ impl<D: Disk> EngineShared<D> {
 fn crc_of_record(record: &[u8], key: &ChunkKey, place: PackedLocation, salt: Salt) -> Option<u32> {
     let (header, payload) = record.split_first_chunk()?;
     let header = RecordHeader::decode(header, salt, place.offset())?;
-    let is_sound = header.key == *key
+    let is_valid = header.key == *key
         && header.payload_bytes == place.payload_bytes()
         && (header.payload_crc == crc32c::crc32c(payload) || injected!(ReadWithoutCrc));
-    is_sound.then_some(header.payload_crc)
+    is_valid.then_some(header.payload_crc)
 }
 
 /// Why a chunk cannot be read.
@@ -262,7 +262,7 @@ pub struct Stats {
     pub tombstones: u64,
     /// Blocks for deletes on a full disk.
     pub reserve_bytes: u64,
-    /// Since the engine was opened, as everything below.
+    /// This and the following counters start when the engine opens.
     pub written_bytes: u64,
     pub fsyncs: u64,
     /// Reads that found a damaged or unreadable chunk.
@@ -292,7 +292,8 @@ impl<D: Disk> Clone for EngineReader<D> {
 impl<D: Disk> EngineReader<D> {
     /// The bytes of a chunk. They match their CRC-32C; the caller checks their hash.
     ///
-    /// # Errors When the chunk is not stored here, or is damaged.
+    /// # Errors
+    /// When the chunk is not stored here, or is damaged.
     pub fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
         self.0.get(key)
     }
@@ -300,7 +301,8 @@ impl<D: Disk> EngineReader<D> {
     /// Reads a chunk from the device instead of the page cache, and checks its hash. Returns its length. Used for
     /// scrubbing.
     ///
-    /// # Errors When the chunk is not stored here. When it is damaged, which is counted.
+    /// # Errors
+    /// When the chunk is not stored here. When it is damaged, which is counted.
     pub fn check(&self, key: &ChunkKey) -> Result<u32, ChunkReadError> {
         let (place, superblock) = self.0.state().place(key).ok_or(ChunkReadError::NotFound)?;
         // if that fails, the chunk is read from the page cache
@@ -315,26 +317,25 @@ impl<D: Disk> EngineReader<D> {
         Ok(place.payload_bytes())
     }
 
-    /// Checks this many chunks behind `after`, and from the first one again at the end. Returns whether all of them were
-    /// readable (`given`) or unreadable (not `given`), and the last one that was read. `false` if there are fewer. Stops
-    /// at the first other result.
+    /// Checks `chunks` chunks after `after`, wrapping around. Returns whether all were readable (or all unreadable, if
+    /// `readable` is false), and the last key read. `false` if there are fewer chunks. Stops at the first mismatch.
     ///
     /// Neighbours in hash order are at random places on disk. Damaged chunks count as readable, because they can be
     /// rewritten.
     #[must_use]
-    pub fn probe_sample(&self, given: bool, after: Option<ChunkKey>, chunks: usize) -> (bool, Option<ChunkKey>) {
+    pub fn probe_sample(&self, readable: bool, after: Option<ChunkKey>, chunks: usize) -> (bool, Option<ChunkKey>) {
         let mut sample = self.list(&(0..=u64::MAX), after, chunks);
         let missing = chunks - sample.len();
         sample.extend(self.list(&(0..=u64::MAX), None, missing).into_iter().filter(|key| Some(*key) <= after));
         let mut last = after;
-        let is_so = |key: &ChunkKey| {
+        let is_expected = |key: &ChunkKey| {
             last = Some(*key);
             match self.check(key) {
-                Ok(_) | Err(ChunkReadError::Corrupt { .. }) => given,
-                Err(error) => !given && error.is_copy_damaged(),
+                Ok(_) | Err(ChunkReadError::Corrupt { .. }) => readable,
+                Err(error) => !readable && error.is_copy_damaged(),
             }
         };
-        (sample.len() == chunks && sample.iter().all(is_so), last)
+        (sample.len() == chunks && sample.iter().all(is_expected), last)
     }
 
     /// The length of a chunk, if it is stored here. Does not access the disk.

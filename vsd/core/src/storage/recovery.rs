@@ -271,10 +271,13 @@ impl<F: Send + Sync> ScannedFiles<F> {
             }
             _ => scan.durable_to,
         };
-        let doubtful = durable_to.max(RECORDS_START);
-        if synced && !unsynced && shared.disk.drop_cache(file, doubtful, readable.saturating_sub(doubtful)).is_ok() {
+        let suspect_from = durable_to.max(RECORDS_START);
+        if synced
+            && !unsynced
+            && shared.disk.drop_cache(file, suspect_from, readable.saturating_sub(suspect_from)).is_ok()
+        {
             // the kernel does not report a failed sync again after a crash, but its data is only in the page cache
-            scan.replace_from(doubtful, scan_file(&shared.disk, file, *salt, doubtful, readable));
+            scan.replace_from(suspect_from, scan_file(&shared.disk, file, *salt, suspect_from, readable));
         }
         let torn = scan.torn_above(durable_to);
         if torn > 0 && footer == Footer::Missing {

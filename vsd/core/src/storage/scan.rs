@@ -34,12 +34,12 @@ pub(crate) fn file_header<D: Disk>(disk: &D, file: &D::File) -> FileHeaderCheck 
 pub(crate) fn are_header_copies_sound<D: Disk>(disk: &D, file: &D::File) -> bool {
     // the kernel does not report a failed sync again after a crash
     let _ = disk.drop_cache(file, 0, RECORDS_START);
-    let is_sound = |copy: usize| {
+    let is_valid = |copy: usize| {
         let mut bytes = [0; FILE_HEADER_BYTES];
         let read = disk.read_at(file, &mut bytes, (copy * FILE_HEADER_BYTES) as u64);
         read.is_ok() && matches!(FileHeader::decode(&bytes), FileHeaderCheck::Valid(_))
     };
-    (0..FILE_HEADER_COPIES).all(is_sound)
+    (0..FILE_HEADER_COPIES).all(is_valid)
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -109,7 +109,7 @@ pub(crate) enum ScannedBlock<'a> {
     NoRecord,
 }
 
-/// Reads every block of the file from `from` on, calls `see` with each offset and its contents, and skips the rest of
+/// Reads every block of the file from `from` on, calls `visit` with each offset and its contents, and skips the rest of
 /// valid records. Returns whether everything was readable.
 pub(crate) fn walk_records<D: Disk>(
     disk: &D,
@@ -117,7 +117,7 @@ pub(crate) fn walk_records<D: Disk>(
     salt: Salt,
     from: u64,
     file_bytes: u64,
-    mut see: impl FnMut(u64, ScannedBlock<'_>),
+    mut visit: impl FnMut(u64, ScannedBlock<'_>),
 ) -> bool {
     let mut complete = true;
     let mut answered = |read: io::Result<()>| {
@@ -131,7 +131,7 @@ pub(crate) fn walk_records<D: Disk>(
         let mut bytes = [0; RECORD_HEADER_BYTES];
         let read = answered(disk.read_at(file, &mut bytes, offset));
         let Some(header) = read.then(|| RecordHeader::decode(&bytes, salt, offset)).flatten() else {
-            see(offset, ScannedBlock::NoRecord);
+            visit(offset, ScannedBlock::NoRecord);
             if injected!(ScanStopsAtBad) {
                 break;
             }
@@ -141,10 +141,10 @@ pub(crate) fn walk_records<D: Disk>(
         payload.resize(header.payload_bytes as usize, 0);
         let read = answered(disk.read_at(file, &mut payload, offset + RECORD_HEADER_BYTES as u64));
         if read && crc32c::crc32c(&payload) == header.payload_crc {
-            see(offset, ScannedBlock::Record(&header, &payload));
+            visit(offset, ScannedBlock::Record(&header, &payload));
             offset += record_bytes(header.payload_bytes);
         } else {
-            see(offset, ScannedBlock::BadPayload(&header, read.then_some(&payload)));
+            visit(offset, ScannedBlock::BadPayload(&header, read.then_some(&payload)));
             offset += BLOCK_BYTES;
         }
     }
@@ -186,16 +186,16 @@ impl Scan {
         }
     }
 
-    /// Replaces the results behind `offset`, a record's end, by those of `again`.
-    pub(crate) fn replace_from(&mut self, offset: u64, again: Self) {
+    /// Replaces the results after `offset`, a record's end, by those of `rescan`.
+    pub(crate) fn replace_from(&mut self, offset: u64, rescan: Self) {
         self.entries.retain(|entry| entry.offset < offset);
         self.bad = self.corrupt_below(offset).collect();
-        self.entries.extend(again.entries);
-        self.bad.extend(again.bad);
-        self.incomplete |= again.incomplete;
+        self.entries.extend(rescan.entries);
+        self.bad.extend(rescan.bad);
+        self.incomplete |= rescan.incomplete;
     }
 
-    /// Keeps the records that end at or below `limit`, which are durable for certain.
+    /// Keeps the records that end at or below `limit`, which are known to be durable.
     pub(crate) fn keep_below(&mut self, limit: u64) {
         self.entries.retain(|entry| entry.end() <= limit);
     }

@@ -152,14 +152,14 @@ impl<F> ActiveSuperblock<F> {
         }
         let footer = encode_footer(&mut self.entries, self.end, self.damage, self.superblock.salt);
         self.append(shared, &[&footer], bytes, self.end)?;
-        // if this fails, the blocks behind the end are freed when the file is compacted
+        // if this fails, the blocks past the end are freed when the file is compacted
         let _ = shared.disk.truncate(&self.superblock.file, self.end + bytes);
         shared.sync(&self.superblock.file)?;
         Ok(bytes)
     }
 
-    /// Appends `parts`, which have this length together. After an error the file is truncated to its old end, so that
-    /// it takes no more space and a footer still fits.
+    /// Appends `parts`, `bytes` in total. An error truncates the file to its old end, so that it takes no more space
+    /// and a footer still fits.
     fn append<D: Disk<File = F>>(
         &mut self,
         shared: &EngineShared<D>,
@@ -198,11 +198,11 @@ impl<F> SpareSuperblock<F> {
         config: &EngineConfig,
     ) -> io::Result<Self> {
         let mut spare = Self { superblock, reserve_bytes: 0, is_fully_reserved: false };
-        let mut wanted = config.reserve_bytes;
-        while wanted > RECORDS_START && !spare.allocate(shared, wanted)? {
-            wanted /= 2;
+        let mut target_bytes = config.reserve_bytes;
+        while target_bytes > RECORDS_START && !spare.allocate(shared, target_bytes)? {
+            target_bytes /= 2;
         }
-        spare.is_fully_reserved &= wanted == config.reserve_bytes;
+        spare.is_fully_reserved &= target_bytes == config.reserve_bytes;
         shared.sync(&spare.superblock.file)?;
         if !injected!(CreationNotSynced) {
             shared.sync_dir()?;

@@ -56,7 +56,7 @@ fn chunk_with_wrong_hash_or_length_is_rejected() {
 }
 
 #[test]
-fn a_group_shares_one_fsync_and_a_duplicate_in_it_waits_for_that() {
+fn group_shares_one_fsync_and_duplicates_wait_for_it() {
     let disk = stored(&[1]);
     let (mut engine, _) = open(&disk);
     write(&mut engine, &[put(2)]);
@@ -70,7 +70,7 @@ fn a_group_shares_one_fsync_and_a_duplicate_in_it_waits_for_that() {
 }
 
 #[test]
-fn a_bad_stored_copy_is_reported_and_a_put_writes_it_again() {
+fn damaged_replica_is_reported_and_rewritten_by_a_put() {
     let disk = stored(&[1]);
     let (mut engine, _) = open(&disk);
     disk.flip_bit(&file_name(1), record(0) + 5_000, 0);
@@ -206,7 +206,7 @@ fn failed_write_is_reported_and_the_next_succeeds() {
 }
 
 #[test]
-fn a_group_that_meets_a_full_disk_keeps_what_was_written_before() {
+fn full_disk_keeps_the_written_part_of_a_group() {
     let disk = SimDisk::new();
     let config = EngineConfig { reserve_bytes: RECORDS_START, ..EngineConfig::new(DIR, [5; 32]) };
     let (mut engine, _) = Engine::open(disk.clone(), config).expect("opens");
@@ -227,7 +227,7 @@ fn full_directory_rejects_new_chunks_and_serves_old_ones() {
 }
 
 #[test]
-fn a_full_superblock_is_sealed_and_the_next_begun() {
+fn full_superblock_is_sealed_and_rolls_over() {
     let disk = SimDisk::new();
     let config = || EngineConfig { superblock_bytes_max: 64 << 10, ..EngineConfig::new(DIR, [5; 32]) };
     let (mut engine, _) = Engine::open(disk.clone(), config()).expect("opens");
@@ -576,7 +576,7 @@ fn read_errors_mark_a_copy_damaged_unless_transient() {
         assert!(engine.reader().check(&put(1).key()).is_ok());
     }
     disk.with_faults(|faults| faults.read_errno = Some(117));
-    assert!(matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]), "a PUT writes it anew");
+    assert!(matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]), "a PUT rewrites it");
     disk.clear_faults();
     assert!(engine.reader().damaged(None, 10).is_empty() && holds(&engine, 1));
 }

@@ -11,16 +11,16 @@ use vs_core::{
 
 use super::*;
 
-fn layout(wishes: &[DesiredState]) -> Layout {
-    let node = |(id, wish): (u64, &DesiredState)| LayoutNode {
+fn layout(desired_states: &[DesiredState]) -> Layout {
+    let node = |(id, desired): (u64, &DesiredState)| LayoutNode {
         id: NodeId(id),
         zone: "default".to_owned(),
         weight_milli: 1000,
-        desired_state: *wish,
+        desired_state: *desired,
     };
-    let nodes: Vec<_> = (1..).zip(wishes).map(node).collect();
+    let nodes: Vec<_> = (1..).zip(desired_states).map(node).collect();
     let slot = (0..u16::try_from(nodes.len().min(5)).expect("few")).collect();
-    Layout::new(Epoch(1), nodes, vec![slot]).expect("sound")
+    Layout::new(Epoch(1), nodes, vec![slot]).expect("valid")
 }
 
 fn chunk(n: usize) -> ChunkRef {
@@ -34,22 +34,22 @@ fn stripe(data: usize) -> ChunkGroup {
 /// What a node does with a PUT, and when.
 #[derive(Clone, Debug)]
 struct Node {
-    takes: Duration,
+    latency: Duration,
     answer: Option<PutOutcome>,
     /// Its state in the cluster view, and a change of that.
-    known: NodeState,
+    state: NodeState,
     later: (Duration, NodeState),
 }
 
 impl Node {
-    fn known(&self, now: Duration) -> NodeState {
-        if now >= self.later.0 { self.later.1 } else { self.known }
+    fn state(&self, now: Duration) -> NodeState {
+        if now >= self.later.0 { self.later.1 } else { self.state }
     }
 
     fn would_answer(&self) -> bool {
-        let is_silent = self.known.is_silent() || self.later.1.is_silent();
+        let is_silent = self.state.is_silent() || self.later.1.is_silent();
         let timeout = if is_silent { PUT_TIMEOUT_SILENT } else { PUT_TIMEOUT };
-        self.answer == Some(PutOutcome::Durable) && self.takes < timeout
+        self.answer == Some(PutOutcome::Durable) && self.latency < timeout
     }
 }
 
@@ -57,7 +57,7 @@ impl Node {
 struct WriteSimulation {
     layout: Layout,
     nodes: Vec<Node>,
-    writing: GroupWrite,
+    write: GroupWrite,
     now: Duration,
     puts: Vec<MemberPut>,
     /// Unanswered PUTs and when they are answered.
@@ -68,11 +68,11 @@ struct WriteSimulation {
 }
 
 impl WriteSimulation {
-    fn new(group: ChunkGroup, nodes: Vec<Node>, wishes: &[DesiredState]) -> Self {
-        let layout = layout(wishes);
-        let writing = GroupWrite::new(group, &layout, &layout);
+    fn new(group: ChunkGroup, nodes: Vec<Node>, desired_states: &[DesiredState]) -> Self {
+        let layout = layout(desired_states);
+        let write = GroupWrite::new(group, &layout, &layout);
         let (open, held) = (BTreeMap::new(), BTreeMap::new());
-        Self { layout, nodes, writing, now: Duration::ZERO, puts: Vec::new(), open, held, stored: None }
+        Self { layout, nodes, write, now: Duration::ZERO, puts: Vec::new(), open, held, stored: None }
     }
 
     fn node(&self, id: NodeId) -> &Node {
@@ -83,9 +83,9 @@ impl WriteSimulation {
     fn run(&mut self) -> Result<WriteStep, TestCaseError> {
         for _ in 0..1000 {
             let (nodes, now) = (&self.nodes, self.now);
-            let known = |id: NodeId| nodes[usize::try_from(id.0).expect("small") - 1].known(now);
-            let WriteStep::Wait { puts, until } = self.writing.next(now, known) else {
-                return Ok(self.writing.next(now, known));
+            let state = |id: NodeId| nodes[usize::try_from(id.0).expect("small") - 1].state(now);
+            let WriteStep::Wait { puts, until } = self.write.next(now, state) else {
+                return Ok(self.write.next(now, state));
             };
             prop_assert!(until > now);
             for put in puts {
@@ -101,18 +101,19 @@ impl WriteSimulation {
 
     fn begin(&mut self, put: MemberPut) -> Result<(), TestCaseError> {
         self.puts.push(put);
-        let group = self.writing.group();
-        let places = self.layout.nodes_for(&group.key, group.width);
-        if let Some(place) = places.iter().position(|place| *place == put.node) {
+        let group = self.write.group();
+        let locations = self.layout.nodes_for(&group.key, group.width);
+        if let Some(place) = locations.iter().position(|place| *place == put.node) {
             prop_assert_eq!(group.member_at(place), put.member);
             prop_assert_eq!(self.puts.iter().filter(|other| other.node == put.node).count(), 1);
         } else {
-            let wish = self.layout.nodes.iter().find(|node| node.id == put.node).map(|node| node.desired_state);
-            prop_assert_eq!((self.node(put.node).known(self.now), wish), (NodeState::Up, Some(DesiredState::In)));
+            let desired = self.layout.nodes.iter().find(|node| node.id == put.node).map(|node| node.desired_state);
+            prop_assert_eq!((self.node(put.node).state(self.now), desired), (NodeState::Up, Some(DesiredState::In)));
         }
         prop_assert!(!self.open.contains_key(&put.node), "another member may still be written there");
-        let takes = if self.node(put.node).answer.is_some() { self.node(put.node).takes } else { PUT_TIMEOUT * 100 };
-        self.open.insert(put.node, (self.now + takes, put.member));
+        let latency =
+            if self.node(put.node).answer.is_some() { self.node(put.node).latency } else { PUT_TIMEOUT * 100 };
+        self.open.insert(put.node, (self.now + latency, put.member));
         Ok(())
     }
 
@@ -124,8 +125,8 @@ impl WriteSimulation {
             if answer == PutOutcome::Durable {
                 self.held.entry(node).or_default().insert(member);
             }
-            self.writing.on_answer(node, answer, self.now);
-            if self.stored.is_none() && self.writing.quorum_at.is_some() {
+            self.write.on_answer(node, answer, self.now);
+            if self.stored.is_none() && self.write.quorum_at.is_some() {
                 self.stored = Some(self.now);
             }
         }
@@ -136,23 +137,23 @@ impl WriteSimulation {
     }
 
     /// The recorded locations are right, and a quorum of distinct nodes has a member.
-    fn check_stored(&self, displaced: &[MisplacedReplica]) -> Result<(), TestCaseError> {
-        let group = self.writing.group();
-        let places = self.layout.nodes_for(&group.key, group.width);
+    fn check_stored(&self, misplaced: &[MisplacedReplica]) -> Result<(), TestCaseError> {
+        let group = self.write.group();
+        let locations = self.layout.nodes_for(&group.key, group.width);
         let (mut holders, mut is_missing) = (Vec::new(), false);
-        for (at, place) in places.iter().enumerate() {
+        for (at, place) in locations.iter().enumerate() {
             let member = group.member_at(at);
-            let entries: Vec<_> = displaced.iter().filter(|entry| entry.location == *place).collect();
+            let entries: Vec<_> = misplaced.iter().filter(|entry| entry.location == *place).collect();
             prop_assert_eq!(entries.len(), usize::from(!self.holds(*place, member)), "exactly what the place lacks");
             let holder = entries.first().map_or(Some(*place), |entry| entry.handoff);
             prop_assert!(entries.iter().all(|entry| entry.chunk == group.members[member].hash));
             prop_assert!(holder.is_none_or(|holder| self.holds(holder, member)));
             is_missing |= holder.is_none();
             let somewhere = self.held.keys().any(|node| self.holds(*node, member));
-            prop_assert!(holder.is_some() || !somewhere || !group.is_stripe(), "owed but durable");
+            prop_assert!(holder.is_some() || !somewhere || !group.is_stripe(), "missing but durable");
             holders.extend(holder);
         }
-        prop_assert!(displaced.iter().all(|entry| places.contains(&entry.location)));
+        prop_assert!(misplaced.iter().all(|entry| locations.contains(&entry.location)));
         let distinct: BTreeSet<_> = holders.iter().collect();
         prop_assert_eq!(distinct.len(), holders.len(), "two members on one node");
         prop_assert!(holders.len() >= group.write_quorum(self.layout.width()));
@@ -160,35 +161,35 @@ impl WriteSimulation {
         prop_assert!(waited <= STRAGGLER_MAX);
         for node in self.others().filter(|_| is_missing && waited < STRAGGLER_MAX) {
             let asked = self.puts.iter().any(|put| put.node == node);
-            prop_assert!(asked || self.node(node).known(self.now) != NodeState::Up, "{node} could have stood in");
+            prop_assert!(asked || self.node(node).state(self.now) != NodeState::Up, "{node} could have been a handoff");
         }
         Ok(())
     }
 
     /// No node that could have made the quorum was left out, and the error lists every node without a member.
-    fn check_failed(&self, shortfall: &QuorumError) -> Result<(), TestCaseError> {
-        let group = self.writing.group();
-        let places = self.layout.nodes_for(&group.key, group.width);
-        let up = |node: &NodeId| self.node(*node).known(self.now) == NodeState::Up;
+    fn check_failed(&self, error: &QuorumError) -> Result<(), TestCaseError> {
+        let group = self.write.group();
+        let locations = self.layout.nodes_for(&group.key, group.width);
+        let up = |node: &NodeId| self.node(*node).state(self.now) == NodeState::Up;
         let able =
-            places.iter().copied().chain(self.others().filter(up)).filter(|node| self.node(*node).would_answer());
-        prop_assert!(able.count() < shortfall.quorum);
-        prop_assert_eq!(shortfall.quorum, group.write_quorum(self.layout.width()));
-        prop_assert!(shortfall.stored < shortfall.quorum);
-        let missing: Vec<_> = shortfall.missing.iter().map(|(node, _)| *node).collect();
-        prop_assert!(places.iter().all(|place| self.held.contains_key(place) != missing.contains(place)));
+            locations.iter().copied().chain(self.others().filter(up)).filter(|node| self.node(*node).would_answer());
+        prop_assert!(able.count() < error.quorum);
+        prop_assert_eq!(error.quorum, group.write_quorum(self.layout.width()));
+        prop_assert!(error.stored < error.quorum);
+        let missing: Vec<_> = error.missing.iter().map(|(node, _)| *node).collect();
+        prop_assert!(locations.iter().all(|place| self.held.contains_key(place) != missing.contains(place)));
         Ok(())
     }
 
     fn others(&self) -> impl Iterator<Item = NodeId> + '_ {
-        let group = self.writing.group();
-        let places = self.layout.nodes_for(&group.key, group.width);
+        let group = self.write.group();
+        let locations = self.layout.nodes_for(&group.key, group.width);
         let nodes = self.layout.nodes.iter().filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
-        nodes.filter(move |node| !places.contains(node))
+        nodes.filter(move |node| !locations.contains(node))
     }
 }
 
-fn known() -> impl Strategy<Value = NodeState> {
+fn state() -> impl Strategy<Value = NodeState> {
     prop_oneof![5 => Just(NodeState::Up), 1 => Just(NodeState::Suspect), 1 => Just(NodeState::Down), 1 => Just(NodeState::Full)]
 }
 
@@ -207,11 +208,11 @@ fn ms(range: std::ops::Range<u64>) -> impl Strategy<Value = Duration> {
 }
 
 fn node() -> impl Strategy<Value = Node> {
-    let takes = prop_oneof![3 => ms(1..200), 2 => ms(200..3_000), 1 => ms(3_000..40_000)];
-    (takes, answer(), known(), ms(1..40_000), known(), any::<bool>()).prop_map(
-        |(takes, answer, known, at, later, changes)| {
-            let later = (at, if changes { later } else { known });
-            Node { takes, answer, known, later }
+    let latency = prop_oneof![3 => ms(1..200), 2 => ms(200..3_000), 1 => ms(3_000..40_000)];
+    (latency, answer(), state(), ms(1..40_000), state(), any::<bool>()).prop_map(
+        |(latency, answer, state, at, later, changes)| {
+            let later = (at, if changes { later } else { state });
+            Node { latency, answer, state, later }
         },
     )
 }
@@ -220,7 +221,7 @@ fn group() -> impl Strategy<Value = ChunkGroup> {
     prop_oneof![(1u8..=5).prop_map(|copies| ChunkGroup::replicated(chunk(0), copies)), (1usize..=3).prop_map(stripe)]
 }
 
-fn wish() -> impl Strategy<Value = DesiredState> {
+fn desired() -> impl Strategy<Value = DesiredState> {
     prop_oneof![6 => Just(DesiredState::In), 1 => Just(DesiredState::Draining)]
 }
 
@@ -229,25 +230,25 @@ proptest! {
 
     #[test]
     fn record_is_true_and_quorum_is_found_if_possible(
-        group in group(), nodes in vec((node(), wish()), 1..9),
+        group in group(), nodes in vec((node(), desired()), 1..9),
     ) {
-        let (nodes, wishes): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
-        let mut sim = WriteSimulation::new(group, nodes, &wishes);
+        let (nodes, desired_states): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
+        let mut sim = WriteSimulation::new(group, nodes, &desired_states);
         match sim.run()? {
             WriteStep::Stored { displaced } => sim.check_stored(&displaced)?,
-            WriteStep::Failed(shortfall) => sim.check_failed(&shortfall)?,
+            WriteStep::Failed(error) => sim.check_failed(&error)?,
             WriteStep::Wait { .. } => prop_assert!(false, "it had ended"),
         }
     }
 
     #[test]
-    fn healthy_write_sends_one_put_per_location(group in group(), takes in vec(ms(1..900), 5..9)) {
-        let known = NodeState::Up;
-        let good = |takes: Duration| Node { takes, answer: Some(PutOutcome::Durable), known, later: (takes, known) };
-        let wishes = vec![DesiredState::In; takes.len()];
-        let mut sim = WriteSimulation::new(group, takes.into_iter().map(good).collect(), &wishes);
+    fn healthy_write_sends_one_put_per_location(group in group(), latency in vec(ms(1..900), 5..9)) {
+        let state = NodeState::Up;
+        let good = |latency: Duration| Node { latency, answer: Some(PutOutcome::Durable), state, later: (latency, state) };
+        let desired_states = vec![DesiredState::In; latency.len()];
+        let mut sim = WriteSimulation::new(group, latency.into_iter().map(good).collect(), &desired_states);
         prop_assert_eq!(sim.run()?, WriteStep::Stored { displaced: vec![] });
-        prop_assert_eq!(sim.puts.len(), sim.writing.group().width);
+        prop_assert_eq!(sim.puts.len(), sim.write.group().width);
     }
 }
 
@@ -258,55 +259,55 @@ fn up(_: NodeId) -> NodeState {
 #[test]
 fn handoffs_of_a_down_node_spread_over_all_others() {
     let layout = layout(&[DesiredState::In; 12]);
-    let mut stood_in = BTreeMap::<_, u32>::new();
+    let mut handoff_counts = BTreeMap::<_, u32>::new();
     for n in 0..700 {
-        let mut writing = GroupWrite::new(ChunkGroup::replicated(chunk(n), 3), &layout, &layout);
-        let known = |node| if node == NodeId(1) { NodeState::Down } else { NodeState::Up };
-        let WriteStep::Wait { puts, .. } = writing.next(Duration::ZERO, known) else { panic!("nothing is sent") };
-        *stood_in.entry(puts[0].node).or_default() += 1;
+        let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(n), 3), &layout, &layout);
+        let state = |node| if node == NodeId(1) { NodeState::Down } else { NodeState::Up };
+        let WriteStep::Wait { puts, .. } = write.next(Duration::ZERO, state) else { panic!("nothing is sent") };
+        *handoff_counts.entry(puts[0].node).or_default() += 1;
     }
-    assert_eq!(stood_in.len(), 9, "{stood_in:?}");
-    assert!(stood_in.values().all(|times| (50..110).contains(times)), "{stood_in:?}");
+    assert_eq!(handoff_counts.len(), 9, "{handoff_counts:?}");
+    assert!(handoff_counts.values().all(|times| (50..110).contains(times)), "{handoff_counts:?}");
 }
 
 #[test]
 fn late_answer_replaces_the_handoff() {
     let layout = layout(&[DesiredState::In; 7]);
-    let mut writing = GroupWrite::new(stripe(3), &layout, &layout);
+    let mut write = GroupWrite::new(stripe(3), &layout, &layout);
     let at = Duration::from_millis;
-    let WriteStep::Wait { puts, .. } = writing.next(at(0), up) else { panic!("nothing is sent") };
+    let WriteStep::Wait { puts, .. } = write.next(at(0), up) else { panic!("nothing is sent") };
     assert_eq!(puts.len(), 5);
     for node in 1..=3 {
-        writing.on_answer(NodeId(node), PutOutcome::Durable, at(10));
+        write.on_answer(NodeId(node), PutOutcome::Durable, at(10));
     }
-    writing.on_answer(NodeId(4), PutOutcome::Full, at(20));
-    let WriteStep::Wait { puts, .. } = writing.next(at(20), up) else { panic!("no stand-in") };
+    write.on_answer(NodeId(4), PutOutcome::Full, at(20));
+    let WriteStep::Wait { puts, .. } = write.next(at(20), up) else { panic!("no handoff") };
     let [MemberPut { node: handoff, member: 3 }] = puts[..] else { panic!("{puts:?}") };
-    writing.on_answer(handoff, PutOutcome::Durable, at(30));
-    let WriteStep::Wait { puts, until } = writing.next(at(30), up) else { panic!("nobody waits") };
+    write.on_answer(handoff, PutOutcome::Durable, at(30));
+    let WriteStep::Wait { puts, until } = write.next(at(30), up) else { panic!("not waiting") };
     assert_eq!((puts.len(), until), (0, at(30) + HANDOFF_DELAY));
-    let WriteStep::Wait { puts, .. } = writing.next(until, up) else { panic!("no stand-in") };
+    let WriteStep::Wait { puts, .. } = write.next(until, up) else { panic!("no handoff") };
     assert_eq!((puts.len(), puts[0].member), (1, 4));
-    writing.on_answer(NodeId(5), PutOutcome::Durable, until);
+    write.on_answer(NodeId(5), PutOutcome::Durable, until);
     let displaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(handoff) }];
-    assert_eq!(writing.next(until, up), WriteStep::Stored { displaced });
+    assert_eq!(write.next(until, up), WriteStep::Stored { displaced });
 }
 
 #[test]
 fn quorum_error_lists_nodes_without_a_replica() {
     let layout = layout(&[DesiredState::In; 4]);
-    let mut writing = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &layout, &layout);
-    let known = |node| if node == NodeId(4) { NodeState::Down } else { NodeState::Up };
-    writing.next(Duration::ZERO, known);
-    writing.on_answer(NodeId(2), PutOutcome::Durable, Duration::ZERO);
-    writing.on_answer(NodeId(1), PutOutcome::Failed("n1.lan:7400: connection refused".to_owned()), Duration::ZERO);
-    let WriteStep::Wait { until, .. } = writing.next(Duration::ZERO, known) else { panic!("n3 may answer") };
-    let WriteStep::Failed(shortfall) = writing.next(until, known) else { panic!("not failed") };
-    let failure = Failure::from(shortfall.clone());
+    let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &layout, &layout);
+    let state = |node| if node == NodeId(4) { NodeState::Down } else { NodeState::Up };
+    write.next(Duration::ZERO, state);
+    write.on_answer(NodeId(2), PutOutcome::Durable, Duration::ZERO);
+    write.on_answer(NodeId(1), PutOutcome::Failed("n1.lan:7400: connection refused".to_owned()), Duration::ZERO);
+    let WriteStep::Wait { until, .. } = write.next(Duration::ZERO, state) else { panic!("n3 may answer") };
+    let WriteStep::Failed(error) = write.next(until, state) else { panic!("not failed") };
+    let failure = Failure::from(error.clone());
     assert_eq!((failure.code, failure.what.as_str()), (ErrorCode::NoQuorum, "a chunk is on 1 of 3 nodes (need 2)"));
     assert_eq!(failure.why, ["n1: n1.lan:7400: connection refused", "n3: no answer within 30 s", "n4: down"]);
     let full =
-        QuorumError { missing: vec![(NodeId(1), MissingReason::Full), (NodeId(3), MissingReason::Full)], ..shortfall };
+        QuorumError { missing: vec![(NodeId(1), MissingReason::Full), (NodeId(3), MissingReason::Full)], ..error };
     assert_eq!(Failure::from(full).code, ErrorCode::NoSpace);
 }
 
@@ -318,15 +319,15 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
         let nodes = all.nodes.into_iter().filter(|node| ids.contains(&node.id.0)).collect();
         placement::compute_layout(Epoch(1), None, nodes)
     };
-    let mut writing = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &nodes(&[1, 2, 3]), &nodes(&[1, 4, 5]));
-    let known = |node: NodeId| if [2, 3].contains(&node.0) { NodeState::Down } else { NodeState::Up };
+    let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &nodes(&[1, 2, 3]), &nodes(&[1, 4, 5]));
+    let state = |node: NodeId| if [2, 3].contains(&node.0) { NodeState::Down } else { NodeState::Up };
     let mut asked = Vec::new();
     loop {
-        match writing.next(Duration::ZERO, known) {
+        match write.next(Duration::ZERO, state) {
             WriteStep::Wait { puts, .. } => {
                 let nodes: Vec<_> = puts.iter().map(|put| put.node).collect();
                 assert!(!nodes.is_empty(), "nothing is waited for that was answered");
-                nodes.iter().for_each(|node| writing.on_answer(*node, PutOutcome::Durable, Duration::ZERO));
+                nodes.iter().for_each(|node| write.on_answer(*node, PutOutcome::Durable, Duration::ZERO));
                 asked.extend(nodes);
             }
             WriteStep::Stored { displaced } => {
@@ -334,7 +335,7 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
                 assert_eq!(handoffs, [NodeId(4), NodeId(5)].into());
                 break;
             }
-            WriteStep::Failed(shortfall) => panic!("{shortfall:?}"),
+            WriteStep::Failed(error) => panic!("{error:?}"),
         }
     }
     asked.sort_unstable();

@@ -14,12 +14,12 @@ fn key(nth: usize) -> ChunkKey {
     ChunkKey { hash: Hash::of(&[u8::try_from(nth).expect("small")]), asset: AssetId(nth as u64 % ASSETS) }
 }
 
-fn never(_: AssetId) -> Result<DesiredChunks, ()> {
+fn unallocated(_: AssetId) -> Result<DesiredChunks, ()> {
     Ok(DesiredChunks::Unallocated)
 }
 
 /// What an asset may need; `bits` select chunks.
-fn wants(kind: u8, bits: u8) -> DesiredChunks {
+fn desired(kind: u8, bits: u8) -> DesiredChunks {
     let named = || (0..KEYS).filter(|nth| bits & (1 << nth) != 0).map(|nth| key(nth).hash).collect();
     match kind % 4 {
         0 => DesiredChunks::All,
@@ -28,8 +28,8 @@ fn wants(kind: u8, bits: u8) -> DesiredChunks {
     }
 }
 
-fn is_wanted(wants: &DesiredChunks, key: &ChunkKey) -> bool {
-    match wants {
+fn is_desired(desired: &DesiredChunks, key: &ChunkKey) -> bool {
+    match desired {
         DesiredChunks::All => true,
         DesiredChunks::Nothing | DesiredChunks::Unallocated => false,
         DesiredChunks::Only(named) => named.contains(&key.hash),
@@ -61,7 +61,7 @@ enum Op {
     /// The writer starts or ends the next operation.
     Write,
     /// Garbage collection does its next step, or the second half of a query.
-    Sweep {
+    Gc {
         behind: usize,
     },
     Pass,
@@ -76,7 +76,7 @@ fn op() -> impl Strategy<Value = Op> {
         4 => (0..8_usize).prop_map(|nth| Op::Arrive { nth }),
         3 => (nth, behind.clone()).prop_map(|(nth, behind)| Op::Check { nth, behind }),
         8 => Just(Op::Write),
-        12 => behind.prop_map(|behind| Op::Sweep { behind }),
+        12 => behind.prop_map(|behind| Op::Gc { behind }),
         3 => Just(Op::Pass),
         1 => Just(Op::Restart),
     ]
@@ -84,45 +84,45 @@ fn op() -> impl Strategy<Value = Op> {
 
 enum Queued {
     Put { key: ChunkKey, index: u64 },
-    Drop { keys: Vec<ChunkKey>, decided_at: u64 },
+    Delete { keys: Vec<ChunkKey>, decided_at: u64 },
 }
 
 /// One node, the log and the senders.
-struct World {
+struct GcSimulation {
     /// What is needed here after each log entry.
     log: Vec<BTreeMap<AssetId, DesiredChunks>>,
-    /// PUTs under way.
+    /// PUTs in flight.
     sent: Vec<(ChunkKey, u64)>,
     checks: Vec<(ChunkKey, u64, BTreeSet<DeleteBatchId>)>,
     queue: VecDeque<Queued>,
-    in_hand: Option<(DeleteBatchId, Vec<ChunkKey>)>,
-    held: BTreeSet<ChunkKey>,
-    /// Chunks that a sender was told of, with its log index.
-    promised: Vec<(ChunkKey, u64)>,
+    deleting: Option<(DeleteBatchId, Vec<ChunkKey>)>,
+    stored: BTreeSet<ChunkKey>,
+    /// Chunks acknowledged to a sender, with its log index.
+    acknowledged: Vec<(ChunkKey, u64)>,
     guard: GcFence,
-    watched: BTreeSet<AssetId>,
-    sweep: GcPlanner,
-    /// The query under way, with the newest log index when it began.
-    asked: Option<u64>,
-    dropped: usize,
+    tracked: BTreeSet<AssetId>,
+    gc: GcPlanner,
+    /// The query in flight, with the newest log index when it began.
+    query_index: Option<u64>,
+    deleted: usize,
     now: Duration,
 }
 
-impl World {
+impl GcSimulation {
     fn new() -> Self {
         Self {
             log: vec![(0..ASSETS).map(|asset| (AssetId(asset), DesiredChunks::All)).collect()],
             sent: Vec::new(),
             checks: Vec::new(),
             queue: VecDeque::new(),
-            in_hand: None,
-            held: BTreeSet::new(),
-            promised: Vec::new(),
+            deleting: None,
+            stored: BTreeSet::new(),
+            acknowledged: Vec::new(),
             guard: GcFence::default(),
-            watched: BTreeSet::new(),
-            sweep: GcPlanner::new(Duration::ZERO),
-            asked: None,
-            dropped: 0,
+            tracked: BTreeSet::new(),
+            gc: GcPlanner::new(Duration::ZERO),
+            query_index: None,
+            deleted: 0,
             now: Duration::ZERO,
         }
     }
@@ -132,7 +132,7 @@ impl World {
     }
 
     fn at(&self, index: u64, key: &ChunkKey) -> bool {
-        is_wanted(&self.log[usize::try_from(index).expect("small")][&key.asset], key)
+        is_desired(&self.log[usize::try_from(index).expect("small")][&key.asset], key)
     }
 
     fn behind(&self, behind: usize) -> u64 {
@@ -143,7 +143,7 @@ impl World {
         match *op {
             Op::Change { asset, kind, bits } => {
                 let mut next = self.log.last().expect("never empty").clone();
-                next.insert(AssetId(asset), wants(kind, bits));
+                next.insert(AssetId(asset), desired(kind, bits));
                 self.log.push(next);
             }
             Op::Send { nth, behind } => self.sent.push((key(nth), self.behind(behind))),
@@ -158,14 +158,14 @@ impl World {
                 self.checks.push((key, index, self.guard.in_flight(key.asset)));
             }
             Op::Write => self.write(),
-            Op::Sweep { behind } => self.sweep(behind),
+            Op::Gc { behind } => self.gc(behind),
             Op::Pass => self.now += DELAY,
             Op::Restart => {
-                (self.guard, self.sweep) = (GcFence::default(), GcPlanner::new(self.now));
-                self.watched.clear();
+                (self.guard, self.gc) = (GcFence::default(), GcPlanner::new(self.now));
+                self.tracked.clear();
                 self.queue.clear();
                 self.checks.clear();
-                (self.asked, self.in_hand) = (None, None);
+                (self.query_index, self.deleting) = (None, None);
             }
             Op::Arrive { .. } => {}
         }
@@ -173,33 +173,33 @@ impl World {
             std::mem::take(&mut self.checks).into_iter().partition(|(_, _, on)| self.guard.have_finished(on));
         self.checks = waiting;
         let ended: Vec<(ChunkKey, u64, BTreeSet<DeleteBatchId>)> = ended;
-        self.promised
-            .extend(ended.into_iter().filter(|(key, ..)| self.held.contains(key)).map(|(key, at, _)| (key, at)));
+        self.acknowledged
+            .extend(ended.into_iter().filter(|(key, ..)| self.stored.contains(key)).map(|(key, at, _)| (key, at)));
     }
 
     fn write(&mut self) {
-        if let Some((batch, keys)) = self.in_hand.take() {
+        if let Some((batch, keys)) = self.deleting.take() {
             for key in keys {
-                self.dropped += usize::from(self.held.remove(&key));
+                self.deleted += usize::from(self.stored.remove(&key));
             }
             self.guard.end_deletes(batch);
             return;
         }
         match self.queue.pop_front() {
             Some(Queued::Put { key, index }) => {
-                self.held.insert(key);
-                self.promised.push((key, index));
+                self.stored.insert(key);
+                self.acknowledged.push((key, index));
             }
-            Some(Queued::Drop { keys, decided_at }) => {
+            Some(Queued::Delete { keys, decided_at }) => {
                 let decision = |key: &ChunkKey| DeleteDecision { asset: key.asset, index: decided_at };
                 let decisions: Vec<_> = keys.iter().map(decision).collect();
                 let (batch, hold) = self.guard.begin_deletes(&decisions);
                 let keys: Vec<_> = keys.into_iter().zip(hold).filter(|(_, holds)| *holds).map(|(key, _)| key).collect();
                 for key in &keys {
-                    let relied = self.promised.iter().find(|(other, index)| other == key && *index > decided_at);
-                    assert_eq!(relied, None, "dropped by what was wanted at {decided_at}");
+                    let relied = self.acknowledged.iter().find(|(other, index)| other == key && *index > decided_at);
+                    assert_eq!(relied, None, "deleted by the decision at {decided_at}");
                 }
-                self.in_hand = Some((batch, keys));
+                self.deleting = Some((batch, keys));
             }
             None => {}
         }
@@ -207,47 +207,47 @@ impl World {
 
     /// As the daemon does it. The metadata that is read may be any since the query began, and its index may be reported
     /// too low, but not below the newest one when the query began.
-    fn sweep(&mut self, behind: usize) {
+    fn gc(&mut self, behind: usize) {
         // the daemon waits for its deletes
-        if self.in_hand.is_some() || self.queue.iter().any(|queued| matches!(queued, Queued::Drop { .. })) {
+        if self.deleting.is_some() || self.queue.iter().any(|queued| matches!(queued, Queued::Delete { .. })) {
             return;
         }
-        if let Some(asked) = self.asked.take() {
-            let read = self.behind(behind).max(asked);
+        if let Some(query_index) = self.query_index.take() {
+            let read = self.behind(behind).max(query_index);
             let state = self.log[usize::try_from(read).expect("small")].clone();
-            let index = asked + (read - asked) / 2;
+            let index = query_index + (read - query_index) / 2;
             let answer = |asset| Ok::<_, ()>(state[&asset].clone());
-            return self.sweep.apply_desired_chunks(index, answer, self.now).expect("answered");
+            return self.gc.apply_desired_chunks(index, answer, self.now).expect("answered");
         }
-        match self.sweep.next_step(self.now, DELAY) {
+        match self.gc.next_step(self.now, DELAY) {
             GcStep::Wait(_) => self.keep(),
             GcStep::List { after } => {
                 self.keep();
                 assert_eq!(after, None);
-                let keys: Vec<_> = self.held.iter().copied().collect();
-                self.sweep.add_listed(&keys, self.now);
+                let keys: Vec<_> = self.stored.iter().copied().collect();
+                self.gc.add_listed(&keys, self.now);
             }
             GcStep::QueryMetadata { assets } => {
                 self.guard.track(assets.iter().copied());
-                self.watched.extend(assets);
-                self.asked = Some(self.newest());
+                self.tracked.extend(assets);
+                self.query_index = Some(self.newest());
             }
             GcStep::Delete { keys, decided_at_index: decided_at } => {
-                self.queue.push_back(Queued::Drop { keys, decided_at })
+                self.queue.push_back(Queued::Delete { keys, decided_at })
             }
         }
     }
 
     fn keep(&mut self) {
-        let keep = self.sweep.tracked_assets();
-        self.guard.untrack(self.watched.difference(&keep).copied());
-        self.watched = keep;
+        let keep = self.gc.tracked_assets();
+        self.guard.untrack(self.tracked.difference(&keep).copied());
+        self.tracked = keep;
     }
 
     fn check(&self) {
-        for (key, index) in &self.promised {
+        for (key, index) in &self.acknowledged {
             let always = (*index..=self.newest()).all(|at| self.at(at, key));
-            assert!(!always || self.held.contains(key), "{key:?} was promised at {index} and wanted ever since");
+            assert!(!always || self.stored.contains(key), "{key:?} was acknowledged at {index} and needed ever since");
         }
     }
 }
@@ -257,75 +257,75 @@ proptest! {
 
     #[test]
     fn needed_or_acknowledged_copies_are_never_deleted(ops in prop::collection::vec(op(), 1..120)) {
-        let mut sim = World::new();
+        let mut sim = GcSimulation::new();
         for op in &ops {
             sim.run(op);
             sim.check();
         }
-        // what is not needed for good is deleted, unless a sender knew more
+        // chunks that stay unneeded are deleted, unless a sender had a higher index
         for _ in 0..200 {
             sim.run(&Op::Write);
-            sim.run(&Op::Sweep { behind: 0 });
+            sim.run(&Op::Gc { behind: 0 });
             sim.run(&Op::Pass);
         }
         sim.check();
-        let left: Vec<_> = sim.held.iter().filter(|key| !sim.at(sim.newest(), key)).collect();
+        let left: Vec<_> = sim.stored.iter().filter(|key| !sim.at(sim.newest(), key)).collect();
         prop_assert!(left.is_empty(), "{left:?} stayed");
     }
 }
 
 #[test]
 fn idle_delay_after_a_stalled_pass_is_bounded() {
-    let (mut sweep, began) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
-    assert_eq!(sweep.next_step(began, DELAY), GcStep::List { after: None });
-    sweep.add_listed(&[key(0)], began);
+    let (mut gc, began) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
+    assert_eq!(gc.next_step(began, DELAY), GcStep::List { after: None });
+    gc.add_listed(&[key(0)], began);
     let woke = began + Duration::from_secs(100 * 3_600);
-    sweep.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::All), woke).expect("answered");
-    assert_eq!(sweep.next_step(woke, DELAY), GcStep::Wait(IDLE_DELAY_MAX));
+    gc.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::All), woke).expect("answered");
+    assert_eq!(gc.next_step(woke, DELAY), GcStep::Wait(IDLE_DELAY_MAX));
 }
 
 #[test]
 fn chunks_of_unallocated_assets_are_kept_for_a_day() {
-    let mut sweep = GcPlanner::new(Duration::ZERO);
-    let (mut now, mut watched) = (Duration::ZERO, BTreeSet::new());
-    let dropped_at = loop {
-        match sweep.next_step(now, DELAY) {
+    let mut gc = GcPlanner::new(Duration::ZERO);
+    let (mut now, mut tracked) = (Duration::ZERO, BTreeSet::new());
+    let deleted_at = loop {
+        match gc.next_step(now, DELAY) {
             GcStep::Wait(wait) => {
-                watched = sweep.tracked_assets();
+                tracked = gc.tracked_assets();
                 now += wait;
             }
-            GcStep::List { .. } => sweep.add_listed(&[key(0), key(1)], now),
+            GcStep::List { .. } => gc.add_listed(&[key(0), key(1)], now),
             GcStep::QueryMetadata { assets } => {
-                watched.extend(assets);
-                sweep.apply_desired_chunks(1, never, now).expect("answered");
+                tracked.extend(assets);
+                gc.apply_desired_chunks(1, unallocated, now).expect("answered");
             }
             GcStep::Delete { mut keys, .. } => {
                 keys.sort_unstable();
                 let mut all = [key(0), key(1)];
                 all.sort_unstable();
                 assert_eq!(keys, all);
-                assert!(keys.iter().all(|key| watched.contains(&key.asset)));
+                assert!(keys.iter().all(|key| tracked.contains(&key.asset)));
                 break now;
             }
         }
     };
     let first_seen = IDLE_DELAY_MIN;
-    assert!((UNALLOCATED_GRACE + DELAY..UNALLOCATED_GRACE + 2 * DELAY).contains(&(dropped_at - first_seen)));
+    assert!((UNALLOCATED_GRACE + DELAY..UNALLOCATED_GRACE + 2 * DELAY).contains(&(deleted_at - first_seen)));
 }
 
 #[test]
 fn pass_without_metadata_deletes_nothing_and_restarts() {
-    let (mut sweep, start) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
-    assert_eq!(sweep.next_step(start, DELAY), GcStep::List { after: None });
-    sweep.add_listed(&[key(0)], start);
-    sweep.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::Nothing), start).expect("answered");
-    assert_eq!(sweep.next_step(start, DELAY), GcStep::Wait(DELAY));
+    let (mut gc, start) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
+    assert_eq!(gc.next_step(start, DELAY), GcStep::List { after: None });
+    gc.add_listed(&[key(0)], start);
+    gc.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::Nothing), start).expect("answered");
+    assert_eq!(gc.next_step(start, DELAY), GcStep::Wait(DELAY));
     let later = start + DELAY;
-    assert!(matches!(sweep.next_step(later, DELAY), GcStep::QueryMetadata { .. }));
-    assert_eq!(sweep.apply_desired_chunks(2, |_| Err("no quorum"), later), Err("no quorum"));
-    assert!(sweep.is_idle() && sweep.tracked_assets().is_empty());
-    assert_eq!(sweep.next_step(later, DELAY), GcStep::Wait(IDLE_DELAY_MIN));
-    assert_eq!(sweep.next_step(later + IDLE_DELAY_MIN, DELAY), GcStep::List { after: None });
+    assert!(matches!(gc.next_step(later, DELAY), GcStep::QueryMetadata { .. }));
+    assert_eq!(gc.apply_desired_chunks(2, |_| Err("no quorum"), later), Err("no quorum"));
+    assert!(gc.is_idle() && gc.tracked_assets().is_empty());
+    assert_eq!(gc.next_step(later, DELAY), GcStep::Wait(IDLE_DELAY_MIN));
+    assert_eq!(gc.next_step(later + IDLE_DELAY_MIN, DELAY), GcStep::List { after: None });
 }
 
 /// All chunks of a node, needed or not.
@@ -335,29 +335,29 @@ fn large_stores_are_scanned_in_slices_and_deleted_in_batches() {
         .map(|nth| ChunkKey { hash: Hash::of(&nth.to_be_bytes()), asset: AssetId(nth as u64 % 7) })
         .collect();
     all.sort_unstable();
-    let mut sweep = GcPlanner::new(Duration::ZERO);
-    let (mut now, mut dropped, mut index) = (Duration::ZERO, BTreeSet::new(), 0);
+    let mut gc = GcPlanner::new(Duration::ZERO);
+    let (mut now, mut deleted, mut index) = (Duration::ZERO, BTreeSet::new(), 0);
     loop {
-        match sweep.next_step(now, DELAY) {
-            GcStep::Wait(_) if !dropped.is_empty() && sweep.is_idle() => break,
+        match gc.next_step(now, DELAY) {
+            GcStep::Wait(_) if !deleted.is_empty() && gc.is_idle() => break,
             GcStep::Wait(wait) => now += wait,
             GcStep::List { after } => {
                 let from = all.partition_point(|key| Some(*key) <= after);
-                sweep.add_listed(&all[from..all.len().min(from + SLICE_KEYS_MAX)], now);
+                gc.add_listed(&all[from..all.len().min(from + SLICE_KEYS_MAX)], now);
             }
             GcStep::QueryMetadata { .. } => {
                 index += 1;
                 // the last asset needs everything
-                let wants =
+                let desired =
                     |asset| Ok::<_, ()>(if asset == AssetId(6) { DesiredChunks::All } else { DesiredChunks::Nothing });
-                sweep.apply_desired_chunks(index, wants, now).expect("answered");
+                gc.apply_desired_chunks(index, desired, now).expect("answered");
             }
             GcStep::Delete { keys, decided_at_index: decided_at } => {
                 assert!(!keys.is_empty() && keys.len() <= DELETE_BATCH_KEYS && decided_at == index);
-                dropped.extend(keys);
+                deleted.extend(keys);
             }
         }
     }
     let expected: BTreeSet<_> = all.into_iter().filter(|key| key.asset != AssetId(6)).collect();
-    assert_eq!(dropped, expected);
+    assert_eq!(deleted, expected);
 }

@@ -59,15 +59,15 @@ fn set_layout(sim: &mut TestMeta, ids: &[u64]) {
 }
 
 /// Records the first member of each group on a handoff node, if there is one.
-fn with_stand_ins(mut part: Part, asset: &AssetRecord, layout: &Layout) -> Part {
-    let mut displaced = Vec::new();
+fn with_handoffs(mut part: Part, asset: &AssetRecord, layout: &Layout) -> Part {
+    let mut misplaced = Vec::new();
     for group in part.groups(asset.id, asset.scheme) {
         let places: Vec<_> = group.replica_locations(layout).collect();
         let mut nodes = layout.nodes.iter().map(|node| node.id);
         let handoff = nodes.find(|id| places.iter().all(|(node, _)| node != id));
-        displaced.push(MisplacedReplica { chunk: places[0].1.hash, location: places[0].0, handoff });
+        misplaced.push(MisplacedReplica { chunk: places[0].1.hash, location: places[0].0, handoff });
     }
-    part.misplaced = displaced;
+    part.misplaced = misplaced;
     part
 }
 
@@ -88,7 +88,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
         let chunks = contents.iter().map(|n| ChunkRef { hash: Hash::of(&[*n]), bytes: 1 }).collect();
         let part = coded(part_of(ORIGINAL_TRACK, no, chunks), asset.scheme, stripes);
         stripes += part.parity.len() as u64;
-        parts.push(if history.handoffs { with_stand_ins(part, &asset, &layout) } else { part });
+        parts.push(if history.handoffs { with_handoffs(part, &asset, &layout) } else { part });
     }
     let track = track_of(ORIGINAL_TRACK, Ballot(1), &parts, 1);
     let (upload, ballot, sha256) = (upload_id(1), Ballot(1), content_hash(1));
@@ -187,21 +187,21 @@ proptest! {
 #[test]
 fn open_assets_are_kept_and_dead_ones_are_not() {
     let mut sim = TestMeta::new();
-    let wants =
+    let desired =
         |sim: &TestMeta, asset| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
     let asset = sim.open(begin(1));
-    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::All), "open");
+    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::All), "open");
     sim.store_original(1, asset, Ballot(1), 1);
-    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::All), "processing");
+    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::All), "processing");
     sim.commit(1, asset, Ballot(1), 1);
-    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
     let elsewhere = NodeRetention::new(sim.view(), NodeId(2)).expect("readable");
     assert_eq!(elsewhere.desired_chunks(asset), Ok(DesiredChunks::Only(BTreeSet::new())));
-    assert_eq!(wants(&sim, asset.next()), Ok(DesiredChunks::Unallocated));
+    assert_eq!(desired(&sim, asset.next()), Ok(DesiredChunks::Unallocated));
     sim.run(Command::VideoPurge { video: video_id(1) });
-    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Nothing));
+    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Nothing));
     sim.housekeep(9);
-    assert_eq!(wants(&sim, asset), Ok(DesiredChunks::Nothing), "for ever");
+    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Nothing), "for ever");
 }
 
 #[test]
@@ -212,14 +212,14 @@ fn after_lost_log_entries_everything_is_kept_until_placed_again() {
     begin_incarnation(&mut txn, 1).expect("bootstrapped");
     let writes = txn.into_writes();
     sim.tables.write(writes);
-    let wants = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
-    assert_eq!(wants(&sim), Ok(DesiredChunks::All));
+    let desired = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
+    assert_eq!(desired(&sim), Ok(DesiredChunks::All));
     let epoch = sim.view().current_epoch().expect("readable").expect("bootstrapped");
     assert_eq!(
         sim.run(Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) }),
         Response::Done
     );
-    assert_eq!(wants(&sim), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    assert_eq!(desired(&sim), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
 }
 
 #[test]

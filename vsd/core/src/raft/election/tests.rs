@@ -194,7 +194,7 @@ impl Cluster {
                 assert!(self.polls - polls <= ATTEMPTS_MAX, "{} attempts", self.polls - polls);
                 return (term, at, self.polls - polls);
             }
-            assert!(self.now_ms - from_ms < ELECTED_WITHIN_MS, "nobody leads");
+            assert!(self.now_ms - from_ms < ELECTED_WITHIN_MS, "no leader");
             self.step();
         }
     }

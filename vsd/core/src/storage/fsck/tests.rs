@@ -68,7 +68,7 @@ fn flaws(disk: &SimDisk) -> [Vec<SuperblockIssue>; 2] {
 }
 
 fn repaired(disk: &SimDisk) -> [Vec<SuperblockIssue>; 2] {
-    fix(disk.clone(), &config()).expect("mended");
+    fix(disk.clone(), &config()).expect("fixed");
     flaws(disk)
 }
 
@@ -127,7 +127,7 @@ fn a_bad_record_header_is_found_without_reading_payloads() {
 }
 
 #[test]
-fn damage_that_recovery_found_is_still_known_when_it_sealed_the_file() {
+fn damage_is_still_reported_after_recovery_seals_the_file() {
     let disk = stored(&[1, 2, 3]);
     flip(&disk, 1, 5_000);
     for _ in 0..2 {
@@ -150,7 +150,7 @@ fn punched_records_are_not_damage() {
 }
 
 #[test]
-fn a_damaged_footer_is_told_from_a_torn_tail_wherever_it_was_hit() {
+fn footer_damage_at_any_offset_is_not_a_torn_tail() {
     let trailer = 4096 - 64;
     for at in [10, 70, trailer, trailer + 9, trailer + 63] {
         let disk = sealed(&[1, 2]);
@@ -221,10 +221,10 @@ fn after_failed_fsync_only_durable_records_count() {
         let checked = look(&disk, false, true);
         let withheld = SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock: 1, records: 1 });
         assert!(checked.flaws.contains(&withheld), "{:?}", checked.flaws);
-        let in_doubt = EngineConfig { failed_fsync: true, ..config() };
+        let after_failed_fsync = EngineConfig { failed_fsync: true, ..config() };
         disk.with_faults(|faults| faults.sync_fails_after = Some(0));
-        assert!(fix(disk.clone(), &in_doubt).is_err(), "a sync that fails again ends it");
-        fix(disk.clone(), &in_doubt).expect("mended");
+        assert!(fix(disk.clone(), &after_failed_fsync).is_err(), "a sync that fails again ends it");
+        fix(disk.clone(), &after_failed_fsync).expect("fixed");
         assert_eq!(flaws(&disk), CLEAN);
         let engine = open(&disk);
         assert_eq!(engine.reader().chunk_bytes(&put(1).key()), Some(10_000));
@@ -265,7 +265,7 @@ fn misnamed_files_are_reported() {
         assert!(fix(disk.clone(), &config()).is_err(), "not to be written to");
         disk.remove(&file_name(name)).expect("there");
     }
-    fix(disk.clone(), &config()).expect("mended");
+    fix(disk.clone(), &config()).expect("fixed");
     let left: Vec<u32> = flaws(&disk)[0].iter().map(SuperblockIssue::superblock).collect();
     assert_eq!(left, [5, 8], "those that hold nothing are gone");
     let opened = |bytes: &[u8]| {
