@@ -244,7 +244,8 @@ proptest! {
     #[test]
     fn healthy_write_sends_one_put_per_location(group in group(), latency in vec(ms(1..900), 5..9)) {
         let state = NodeState::Up;
-        let good = |latency: Duration| Node { latency, answer: Some(PutOutcome::Durable), state, later: (latency, state) };
+        let good =
+            |latency: Duration| Node { latency, answer: Some(PutOutcome::Durable), state, later: (latency, state) };
         let desired_states = vec![DesiredState::In; latency.len()];
         let mut sim = WriteSimulation::new(group, latency.into_iter().map(good).collect(), &desired_states);
         prop_assert_eq!(sim.run()?, WriteStep::Stored { displaced: vec![] });
