@@ -76,11 +76,11 @@ impl ChunkReport {
     /// Nodes that have not answered for any chunk.
     #[must_use]
     pub fn unresponsive_nodes(&self) -> Vec<NodeId> {
-        let mut spoke: BTreeMap<NodeId, bool> = BTreeMap::new();
+        let mut responded: BTreeMap<NodeId, bool> = BTreeMap::new();
         for ((node, _), held) in &self.0 {
-            *spoke.entry(*node).or_default() |= *held != ReplicaState::Unknown;
+            *responded.entry(*node).or_default() |= *held != ReplicaState::Unknown;
         }
-        spoke.into_iter().filter(|(_, spoke)| !spoke).map(|(node, _)| node).collect()
+        responded.into_iter().filter(|(_, responded)| !responded).map(|(node, _)| node).collect()
     }
 
     /// Queries all nodes at once, each for the chunks listed for it.
@@ -122,14 +122,14 @@ pub(crate) struct PassNode {
     pub(crate) state: NodeState,
     /// Age of the last heartbeat.
     pub(crate) silent_ms: u64,
-    /// Of its disks.
+    /// Disk usage.
     pub(crate) used_percent: u64,
     pub(crate) is_full: bool,
     /// The operator wants the node empty.
     pub(crate) is_draining: bool,
 }
 
-/// The layouts from the one of an asset on, oldest first.
+/// An asset's layout and all newer ones, oldest first.
 #[derive(Clone, Debug)]
 pub(crate) struct LayoutHistory {
     all: Arc<[Layout]>,
@@ -142,7 +142,7 @@ impl LayoutHistory {
     }
 }
 
-/// What makes a new pass worthwhile when it changes.
+/// A change in this value triggers a new pass.
 pub(crate) type ClusterFingerprint = (Epoch, Vec<DiskReport>, OperatorHolds);
 
 /// Up to which layout moves are stopped, and jobs that an operator paused or cancelled.
@@ -160,7 +160,7 @@ fn disk_report(node: &ClusterNode) -> DiskReport {
     (node.id, node.state, node.damaged, node.dirs_generation)
 }
 
-/// Of the nodes of a layout.
+/// Disk reports of a layout's nodes.
 pub(crate) fn disk_reports_in(host: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
     host.cluster_view().nodes.iter().filter(|node| layout.contains(node.id)).map(disk_report).collect()
 }
@@ -174,9 +174,9 @@ pub(crate) fn first_down_node(host: &impl NodeHost, mut nodes: impl Iterator<Ite
 fn operator_holds(host: &impl NodeHost) -> Result<OperatorHolds, TableError> {
     let state = host.local_state();
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
-    let held_up = |job: &JobRecord| matches!(job.state, JobState::Paused | JobState::Cancelled);
-    let held_up = jobs.iter().filter(|job| held_up(job)).map(|job| (job.id, job.state)).collect();
-    Ok((state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until), held_up))
+    let halted = |job: &JobRecord| matches!(job.state, JobState::Paused | JobState::Cancelled);
+    let halted = jobs.iter().filter(|job| halted(job)).map(|job| (job.id, job.state)).collect();
+    Ok((state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until), halted))
 }
 
 impl PassContext {
@@ -208,7 +208,7 @@ impl PassContext {
         }
         let setting = |name| view.setting(name);
         Ok(Some(Self {
-            // of this very state, so that nodes are not told of less than was known
+            // the index of this same state, so that nodes never get an older one
             log_index: global_log_index(host.incarnation(), state.applied_index()?),
             term,
             layouts: host.layouts().in_use(&view)?,

@@ -27,7 +27,7 @@ type ReplicaLocations = BTreeSet<(NodeId, ChunkHash)>;
 /// Replicas of a part, by the target layout.
 struct PartLocations {
     all: ReplicaLocations,
-    /// Those that have to be read unless they were.
+    /// Replicas to read, unless already verified.
     to_verify: ReplicaLocations,
 }
 

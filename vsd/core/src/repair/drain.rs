@@ -35,8 +35,7 @@ use crate::{
 
 /// How often the jobs are checked.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a step is left alone after the log refused it: the reason seldom goes away soon, and every proposal
-/// contains a layout.
+/// Backoff after the log rejects a step: the cause seldom clears soon, and every proposal contains a layout.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 impl<S: NodeHost> Repairer<S> {

@@ -179,20 +179,20 @@ impl<S: NodeHost> Repairer<S> {
 
     async fn run_repairs(&self) {
         let mut term: Option<TermState> = None;
-        let mut rest_until = Duration::ZERO;
+        let mut idle_until = Duration::ZERO;
         let mut seen = ClusterFingerprint::default();
         loop {
             self.host.sleep(POLL_INTERVAL).await;
             if !self.is_leader() {
                 self.step_down(&mut term);
-                rest_until = Duration::ZERO;
+                idle_until = Duration::ZERO;
                 continue;
             }
             let now_seen = cluster_fingerprint(&self.host);
-            let is_to_look = self.survey_requested.swap(false, Relaxed) | (now_seen != seen);
+            let needs_survey = self.survey_requested.swap(false, Relaxed) | (now_seen != seen);
             seen = now_seen;
             let started_at = self.host.now();
-            if rest_until > started_at && !is_to_look {
+            if idle_until > started_at && !needs_survey {
                 continue;
             }
             let ended = self.run_pass(&mut term).boxed().await;
@@ -210,7 +210,7 @@ impl<S: NodeHost> Repairer<S> {
                     RETRY_DELAY_MIN
                 }
             };
-            rest_until = self.host.now() + rest;
+            idle_until = self.host.now() + rest;
         }
     }
 
@@ -373,7 +373,7 @@ impl<S: NodeHost> Repairer<S> {
         Completion::Task(task, task.run(&self.host, context).await)
     }
 
-    /// Waits until so many bytes may be written at the configured rate, which is read again: a pass may take hours.
+    /// Waits until the rate limit allows this many bytes. Rereads the limit, because a pass may take hours.
     pub(crate) async fn acquire_quota(&self, bytes: u64, context: &PassContext) {
         let rate = || self.host.local_state().view().setting(SettingName::RepairRate).unwrap_or(context.bytes_per_s);
         self.throttle.acquire(&self.host, bytes, rate).await;
@@ -393,7 +393,7 @@ impl<S: NodeHost> Repairer<S> {
                 Ok(Response::Job { id, state }) => term.job_reported(JobRecord { id, state, ..job }),
                 Ok(_) => {}
                 Err(refused) => {
-                    // somebody ended the job: the next survey opens another if needed
+                    // the job was ended elsewhere: the next survey opens another if needed
                     self.host.on_event(RepairEvent::JobRefused(&refused));
                     term.drop_job(&job);
                 }

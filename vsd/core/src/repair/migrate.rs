@@ -62,8 +62,8 @@ const SCAN_DELAY_FACTOR: u32 = 20;
 const PUT_RETRY_BUDGET: Duration = Duration::from_secs(60);
 /// How often the progress is written to the log.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
-/// A chunk that is already stored costs this part of its length: whoever starts again catches up, even when leaders
-/// change often.
+/// An already stored chunk is charged this fraction of its length, so a restarted migration catches up even when
+/// leaders change often.
 const FOUND_COST_DIVISOR: u64 = 4;
 
 /// The migration of one asset.
@@ -167,8 +167,7 @@ impl<S: NodeHost> Repairer<S> {
             }
         };
         let Response::Pending { version, ballot, scheme, epoch, .. } = started else { return Ok(SCAN_DELAY_MIN) };
-        // Nodes must not be told an older log index than that of the pending version: garbage collection could delete
-        // chunks that it relies on.
+        // Never send nodes a log index older than the pending version's: garbage collection could delete its chunks.
         let Some((context, state)) = self.load_context().await? else { return Ok(SCAN_DELAY_MIN) };
         let pending = PendingVersion { version, scheme, epoch };
         let title = state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
@@ -420,10 +419,10 @@ impl<S: NodeHost> Migration<'_, S> {
         if !(injected!(VersionCommittedAtQuorum) && is_quorum) {
             written.into_iter().collect::<Result<(), _>>()?;
         }
-        let there = placed.replica_locations(&self.layout).map(|(node, chunk)| (node, chunk.hash)).collect();
+        let locations = placed.replica_locations(&self.layout).map(|(node, chunk)| (node, chunk.hash)).collect();
         let mut data = placed.members;
         let parity = data.split_off(placed.data_count);
-        Ok((no, StoredGroup { data, parity, displaced: Vec::new() }, there))
+        Ok((no, StoredGroup { data, parity, displaced: Vec::new() }, locations))
     }
 
     /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while a node restarts.
@@ -432,18 +431,18 @@ impl<S: NodeHost> Migration<'_, S> {
         if !self.context.node_state(node).is_up() {
             return Err(Failure::new(ErrorCode::Unreachable, format!("{node} is not up")));
         }
-        let question = ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
-        let patience = PUT_RETRY_BUDGET.min(Duration::from_millis(self.context.grace_ms));
+        let query = ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
+        let retry_budget = PUT_RETRY_BUDGET.min(Duration::from_millis(self.context.grace_ms));
         let started_at = host.now();
         loop {
-            if host.query_chunks(question, &[chunk.hash]).await == [ReplicaState::Stored] {
+            if host.query_chunks(query, &[chunk.hash]).await == [ReplicaState::Stored] {
                 self.repairer.acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.context).await;
                 return Ok(());
             }
             self.repairer.acquire_quota(chunk.bytes.into(), &self.context).await;
             match host.put_chunk(node, asset, chunk.hash, bytes.clone(), self.context.log_index, PUT_TIMEOUT).await {
                 Ok(()) => break,
-                Err(PutError::Failed(_)) if self.repairer.since(started_at) < patience => {
+                Err(PutError::Failed(_)) if self.repairer.since(started_at) < retry_budget => {
                     host.sleep(PROGRESS_INTERVAL).await
                 }
                 Err(error) => {

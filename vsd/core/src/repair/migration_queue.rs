@@ -94,10 +94,10 @@ impl<S: NodeHost> Repairer<S> {
             memory.failed.clear();
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
-        let held_up = is_paused || context.has_full_node() || is_away || self.has_urgent_repairs.load(Relaxed);
+        let is_blocked = is_paused || context.has_full_node() || is_away || self.has_urgent_repairs.load(Relaxed);
         let (policy, now, drop_delay_ms) =
             (RedundancyPolicy::from_settings(view)?, view.cluster_time()?, view.setting(SettingName::DropDelay)?);
-        let inputs = MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked: held_up };
+        let inputs = MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked };
         for id in inputs.open.iter().filter_map(|job| job.asset) {
             let is_due = memory.failed.get(&id).is_none_or(|at| self.since(*at) >= RETRY_DELAY);
             if let Some(asset) = view.asset(id)?
@@ -110,7 +110,7 @@ impl<S: NodeHost> Repairer<S> {
         loop {
             let page = view.assets(after, PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else {
-                if !held_up {
+                if !is_blocked {
                     self.close_idle_jobs(&inputs, &memory.failed).await?;
                 }
                 return Ok(NextMigration::Idle);
@@ -143,8 +143,8 @@ impl<S: NodeHost> Repairer<S> {
             let aborted = self.host.propose(abort).await?.into_result();
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
-        let is_sound = asset.is_finished() && !asset.damaged && !asset.has_misplaced_replicas();
-        if !is_sound || !is_due || inputs.is_blocked {
+        let is_healthy = asset.is_finished() && !asset.damaged && !asset.has_misplaced_replicas();
+        if !is_healthy || !is_due || inputs.is_blocked {
             return Ok(None);
         }
         let (desired, job) = (inputs.desired_scheme(&asset)?, inputs.job_of(asset.id));
@@ -159,13 +159,13 @@ impl<S: NodeHost> Repairer<S> {
         asset: &AssetRecord,
         pending: PendingVersion,
     ) -> Result<bool, TableError> {
-        let is_wanted = inputs.desired_scheme(asset)?.is_some_and(|desired| desired.scheme == pending.scheme);
+        let is_desired = inputs.desired_scheme(asset)?.is_some_and(|desired| desired.scheme == pending.scheme);
         let is_current = inputs.context.current_layout().is_some_and(|layout| layout.epoch == pending.epoch);
         let epochs = inputs.context.layouts_since(asset.placement_epoch);
         let placement = epochs.iter().flat_map(LayoutHistory::layouts).flat_map(|layout| &layout.nodes);
         let is_urgent = self.has_urgent_repairs.load(Relaxed)
             && first_down_node(&self.host, placement.map(|node| node.id)).is_some();
-        Ok(inputs.is_blocked && is_wanted && is_current && !is_urgent)
+        Ok(inputs.is_blocked && is_desired && is_current && !is_urgent)
     }
 
     /// Ends the jobs of assets that need no migration.

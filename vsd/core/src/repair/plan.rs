@@ -73,16 +73,15 @@ fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool)
     counted.len()
 }
 
-/// The layout by which an asset should be placed, of those from its current one on: the newest with nodes for as many
-/// members as the current one. Removed nodes do not count there, nor those that are to be removed; draining ones do, so
-/// that data that fits nowhere else stays. At least as many members are required as reading takes: an asset on too few
-/// nodes waits until its scheme is changed.
+/// The layout that an asset should use: the newest one with nodes for as many members as its current one. Nodes that
+/// are removed or being removed do not count in the current one; draining nodes do, so data that fits nowhere else
+/// stays. The target must fit enough members for a read: an asset on too few nodes waits until its scheme changes.
 #[must_use]
 pub fn target_layout(scheme: Scheme, layouts: &[Layout], state_of: impl Fn(NodeId) -> NodeState) -> Option<&Layout> {
     let (since, newest) = (layouts.first()?, layouts.last()?);
-    let is_to_go = |id| newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out);
+    let is_leaving = |id| newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out);
     let needed =
-        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_to_go(id)).max(scheme.data_count());
+        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_leaving(id)).max(scheme.data_count());
     let has_room = |layout: &&Layout| usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed;
     layouts.iter().rev().find(has_room).or(Some(since))
 }
@@ -91,11 +90,11 @@ struct ReachableReplicas {
     is_readable: bool,
     /// No location lacks its member.
     is_whole: bool,
-    /// Locations that have it.
+    /// Locations that have their member.
     copies: usize,
 }
 
-/// A group that is placed by one layout and should be by another.
+/// A group with its current and target layouts.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupPlacement<'a> {
     pub group: &'a ChunkGroup,
@@ -172,9 +171,9 @@ impl GroupPlacement<'_> {
         up: &[NodeId],
         held: impl Fn(NodeId, &ChunkHash) -> ReplicaState,
     ) -> Recoverability {
-        let is_there = |member: &&ChunkRef| up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored);
+        let is_stored = |member: &&ChunkRef| up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored);
         let mut report = self.group.members.iter().flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
-        match self.group.members.iter().filter(is_there).count() {
+        match self.group.members.iter().filter(is_stored).count() {
             members if members >= self.group.data_count => Recoverability::Yes,
             _ if report.any(|held| held == ReplicaState::Unknown) => Recoverability::Unknown,
             _ => Recoverability::Lost,
@@ -184,8 +183,9 @@ impl GroupPlacement<'_> {
     /// The reachable replicas. A chunk counts once for each node that has it, because it may be the member of several
     /// locations: all members of a replicated group are the same chunk, and so are those of a stripe of one chunk.
     fn reachable_replicas(&self, good: &impl Fn(NodeId, &ChunkHash) -> bool) -> ReachableReplicas {
-        let within: Vec<_> = self.replicas_to_query().into_iter().filter(|(node, chunk)| good(*node, chunk)).collect();
-        let holders = |chunk: &ChunkHash| within.iter().filter(|(_, other)| other == chunk).count();
+        let reachable: Vec<_> =
+            self.replicas_to_query().into_iter().filter(|(node, chunk)| good(*node, chunk)).collect();
+        let holders = |chunk: &ChunkHash| reachable.iter().filter(|(_, other)| other == chunk).count();
         let mut places: BTreeMap<ChunkHash, usize> = BTreeMap::new();
         self.group
             .replica_locations(self.placed_layout)
@@ -295,28 +295,28 @@ mod tests {
 
     #[test]
     fn draining_node_is_read_but_never_written() {
-        let wishing = |epoch, ids: &[u64], wish: DesiredState| {
+        let layout_with = |epoch, ids: &[u64], desired: DesiredState| {
             let mut nodes = layout(epoch, ids).nodes;
-            nodes[0].desired_state = wish;
+            nodes[0].desired_state = desired;
             vs_core::placement::compute_layout(Epoch(epoch), None, nodes)
         };
         let up = |_| NodeState::Up;
-        let placed = |scheme, ids: &[u64], wish| {
-            let layouts = [wishing(1, ids, DesiredState::In), wishing(2, ids, wish)];
+        let placed = |scheme, ids: &[u64], desired| {
+            let layouts = [layout_with(1, ids, DesiredState::In), layout_with(2, ids, desired)];
             target_layout(scheme, &layouts, up).map(|layout| layout.epoch)
         };
         let (old, new) = (Some(Epoch(1)), Some(Epoch(2)));
         for (scheme, nodes) in [(Scheme::ERASURE_CODED, 6), (Scheme::REPLICATED, 4), (Scheme::Replicate(2), 3)] {
             let ids: Vec<u64> = (1..=nodes).collect();
-            for wish in [DesiredState::Draining, DesiredState::Out] {
-                assert_eq!(placed(scheme, &ids, wish), new, "{scheme} on {nodes}, one {wish:?}");
+            for desired in [DesiredState::Draining, DesiredState::Out] {
+                assert_eq!(placed(scheme, &ids, desired), new, "{scheme} on {nodes}, one {desired:?}");
             }
             assert_eq!(placed(scheme, &ids[1..], DesiredState::Draining), old, "{scheme} on one fewer");
             assert_eq!(placed(scheme, &ids[1..], DesiredState::Out), new, "its operator named it");
         }
         let (since, target) = (
-            wishing(1, &[1, 2, 3, 4, 5, 6], DesiredState::In),
-            wishing(2, &[1, 2, 3, 4, 5, 6], DesiredState::Draining),
+            layout_with(1, &[1, 2, 3, 4, 5, 6], DesiredState::In),
+            layout_with(2, &[1, 2, 3, 4, 5, 6], DesiredState::Draining),
         );
         let groups = (0..200).map(|stripe| ChunkGroup { key: Hash::of(&[stripe]), ..self::stripe() });
         for group in groups {
@@ -398,8 +398,8 @@ mod tests {
             kind in 0..3,
             held in prop::collection::vec((1u64..9, 0usize..5), 0..30),
             silent in prop::collection::btree_set(1u64..9, 0..4),
-            stands: Option<(usize, u64)>,
-            has_beside: bool,
+            handoff_at: Option<(usize, u64)>,
+            has_fallback: bool,
         ) {
             let group = match kind {
                 0 => ChunkGroup::replicated(stripe().members[0], 3),
@@ -409,19 +409,19 @@ mod tests {
             let (since, target) = (layout(1, &[1, 2, 3, 4, 5]), layout(2, &[6, 1, 3, 4, 7]));
             let chunk = |member: usize| group.members[member % group.members.len()].hash;
             let has: BTreeSet<_> = held.iter().map(|(node, member)| (NodeId(*node), chunk(*member))).collect();
-            let displaced: Vec<_> = stands.into_iter().map(|(place, handoff)| {
+            let displaced: Vec<_> = handoff_at.into_iter().map(|(place, handoff)| {
                 let places: Vec<_> = group.replica_locations(&since).collect();
                 let (node, chunk) = places[place % places.len()];
                 MisplacedReplica { chunk: chunk.hash, location: node, handoff: Some(NodeId(8 + handoff % 2)) }
             }).collect();
             let state_of = |node: NodeId| if silent.contains(&node.0) { NodeState::Down } else { NodeState::Up };
-            let says = |node: NodeId, chunk: &ChunkHash| {
+            let reported = |node: NodeId, chunk: &ChunkHash| {
                 if has.contains(&(node, *chunk)) { ReplicaState::Stored } else { ReplicaState::Missing }
             };
             let newest = layout(3, &[8, 1, 6, 2, 5]);
-            let fallback = has_beside.then_some(&newest);
+            let fallback = has_fallback.then_some(&newest);
             let placement = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, displaced: &displaced };
-            let plan = placement.plan_repair(state_of, says);
+            let plan = placement.plan_repair(state_of, reported);
 
             let mut after = has.clone();
             for (node, member) in &plan.writes {
@@ -436,11 +436,11 @@ mod tests {
                 let all_there = |(node, chunk): (NodeId, &ChunkRef)| !up(node) || after.contains(&(node, chunk.hash));
                 prop_assert!(group.replica_locations(fallback).all(all_there));
             }
-            let within: BTreeSet<_> = placement.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
+            let reachable: BTreeSet<_> = placement.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
             let distinct = if kind == 1 {
-                within.iter().map(|(_, chunk)| chunk).collect::<BTreeSet<_>>().len()
+                reachable.iter().map(|(_, chunk)| chunk).collect::<BTreeSet<_>>().len()
             } else {
-                within.len()
+                reachable.len()
             };
             prop_assert_eq!(plan.health == GroupHealth::Missing, distinct < group.data_count);
             if plan.health == GroupHealth::Healthy {

@@ -123,8 +123,8 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         self.repair_waits_since = None;
         let ago = |failed: &FailedTask| now.saturating_sub(failed.at);
         self.failed.retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * RETRY_AFTER_MAX);
-        let lately = |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
-        self.failed.iter().filter(|(_, failed)| lately(failed)).map(|(name, _)| *name).collect()
+        let is_recent = |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
+        self.failed.iter().filter(|(_, failed)| is_recent(failed)).map(|(name, _)| *name).collect()
     }
 
     pub fn record_failure(&mut self, name: N, class: TaskClass, now: Duration) {
@@ -146,8 +146,7 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         self.failed.clear();
     }
 
-    /// Whether a failed repair should be retried before more moves. `looking` is how long a survey takes: moves get at
-    /// least as much time.
+    /// Whether a failed repair should be retried before more moves. Moves get at least as much time as a survey takes.
     #[must_use]
     pub fn is_repair_retry_due(&self, now: Duration, survey_time: Duration) -> bool {
         let waits = self.repair_waits_since.map(|since| now.saturating_sub(since));

@@ -1,7 +1,7 @@
 //! One pass over all assets: which replicas are missing or in the wrong place.
 //!
-//! Each node is asked about the chunks that it should have, part by part, and [`plan`] says what that means. Nodes
-//! answer from their index, and memory is bounded by the tasks that are kept.
+//! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the responses. Nodes respond
+//! from their index, and the task limit bounds memory.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -70,9 +70,9 @@ pub(crate) struct Survey {
     pub(crate) healthy: u64,
     pub(crate) degraded: u64,
     pub(crate) missing: u64,
-    /// The most urgent ones, in order.
+    /// The most urgent tasks, in order.
     pub(crate) tasks: Vec<CopyTask>,
-    /// All that has to be written.
+    /// Total data left to write.
     pub(crate) remaining: BTreeMap<TaskKind, Amount>,
     /// Members that wait for a node to answer.
     pub(crate) waiting_for_node: BTreeMap<NodeId, u64>,
@@ -89,7 +89,7 @@ pub(crate) struct Survey {
     pub(crate) readable_again: Vec<AssetId>,
     /// Assets that are not marked as damaged and have lost chunks.
     pub(crate) lost: Vec<AssetId>,
-    /// Wall clock time of its end.
+    /// When the survey ended, in wall time.
     pub(crate) made_at_ms: u64,
     recently_failed: HashSet<(AssetId, Hash)>,
     /// Assets that keep an old layout because the current one has too few nodes.
@@ -114,8 +114,8 @@ impl<'a> AssetPlacement<'a> {
             return Ok(None);
         }
         let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
-        let astray = MisplacedReplicas::load(view, asset.id)?;
-        Ok(Some(Self { asset, epochs, misplaced: astray }))
+        let misplaced = MisplacedReplicas::load(view, asset.id)?;
+        Ok(Some(Self { asset, epochs, misplaced }))
     }
 
     /// Whether its version is complete, so that it can move to a newer layout.
@@ -254,10 +254,10 @@ impl Survey {
             let placements: Vec<_> = placements.collect();
             let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
             let report = context.query_chunks(host, asset.id, queries, false).await;
-            let look = |placement: &GroupPlacement<'_>| {
+            let plan_group = |placement: &GroupPlacement<'_>| {
                 placement.plan_repair(|node| context.node_state(node), |node, chunk| report.status(node, chunk))
             };
-            let mut plans: Vec<_> = placements.iter().map(look).collect();
+            let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
             seen.is_lost |= search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
             let newest = layouts.last().into_iter();
             for (node, chunk) in
@@ -270,12 +270,12 @@ impl Survey {
             }
         }
         let AssetFindings { settled, readable, is_lost, can_finish, tasks } = seen;
-        let is_to_place = subject.is_placeable() && (to > 0 || asset.has_misplaced_replicas());
-        let is_believed = is_to_place && injected!(OldDroppedBeforeNewVerified);
-        let (settled, tasks) = if is_believed { (true, Vec::new()) } else { (settled, tasks) };
-        if settled && is_to_place {
+        let needs_commit = subject.is_placeable() && (to > 0 || asset.has_misplaced_replicas());
+        let skips_copy = needs_commit && injected!(OldDroppedBeforeNewVerified);
+        let (settled, tasks) = if skips_copy { (true, Vec::new()) } else { (settled, tasks) };
+        if settled && needs_commit {
             self.ready_to_place.push((asset.id, layouts[to].epoch));
-        } else if can_finish && is_to_place {
+        } else if can_finish && needs_commit {
             self.placeable_after_tasks.insert(asset.id, layouts[to].epoch);
         }
         if to + 1 < layouts.len() && subject.is_placeable() {
@@ -365,8 +365,8 @@ impl Survey {
         }
     }
 
-    /// Repairs before moves. Of repairs first those that may lose the fewest members; of moves first those to the
-    /// emptiest disks, so that the fuller ones have space by then.
+    /// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the emptiest disks come
+    /// first, which frees space on the fuller ones.
     fn keep_most_urgent(&mut self) {
         let failed = &self.recently_failed;
         let rank = |task: &CopyTask| {
@@ -389,14 +389,14 @@ mod tests {
 
     use super::*;
 
-    fn task(asset: u64, work: TaskKind, spare: usize, fullness: u64) -> CopyTask {
+    fn task(asset: u64, work: TaskKind, tolerated: usize, fullness: u64) -> CopyTask {
         let health = if work == TaskKind::Repair { GroupHealth::Degraded } else { GroupHealth::Healthy };
         let chunk = ChunkRef { hash: Hash::of(&asset.to_be_bytes()), bytes: 1 };
         CopyTask {
             asset: AssetId(asset),
             kind: work,
             health,
-            losses_tolerated: spare,
+            losses_tolerated: tolerated,
             group: ChunkGroup::replicated(chunk, 3),
             epochs: LayoutHistory::none(),
             displaced: Vec::new(),
@@ -408,13 +408,13 @@ mod tests {
     #[test]
     fn tasks_are_ordered_by_repair_asset_and_target_fullness() {
         let (moves, drain) = (TaskKind::Move, TaskKind::Drain(NodeId(5)));
-        let vain = task(9, TaskKind::Repair, 0, 0);
-        let mut survey = Survey { recently_failed: [vain.key()].into(), ..Survey::default() };
+        let failed_task = task(9, TaskKind::Repair, 0, 0);
+        let mut survey = Survey { recently_failed: [failed_task.key()].into(), ..Survey::default() };
         let tasks = [
             task(1, moves, 2, 94),
             task(2, drain, 2, 41),
             task(3, moves, 1, 43),
-            vain,
+            failed_task,
             task(2, moves, 2, 41),
             task(3, moves, 2, 43),
             task(4, TaskKind::Repair, 1, 99),

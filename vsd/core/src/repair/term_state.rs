@@ -43,7 +43,7 @@ pub(crate) struct TermState {
     move_rate: ThroughputWindow,
     /// Open jobs that count the tasks of this leader.
     jobs: Vec<JobRecord>,
-    /// The same as the log has them.
+    /// The same jobs as last written to the log.
     jobs_reported: Vec<JobRecord>,
     reported_at: Option<Duration>,
     recent_failures: RetryTracker<(AssetId, Hash)>,
@@ -52,7 +52,7 @@ pub(crate) struct TermState {
     full_since: BTreeMap<NodeId, Duration>,
     /// Nodes that refused a chunk for lack of space, have taken none since, and are still needed.
     refused_for_space: BTreeSet<NodeId>,
-    /// By all tasks of this term.
+    /// Bytes written by all tasks of this term.
     written_bytes: u64,
 }
 
@@ -98,7 +98,7 @@ impl TermState {
                 self.jobs.push(new_job(kind));
             }
         }
-        let held_up = wait_reasons(context, survey).into_iter().next();
+        let blocked = wait_reasons(context, survey).into_iter().next();
         for job in &mut self.jobs {
             let left = TaskKind::of_job(job).and_then(|work| left.get(&work)).copied().unwrap_or_default();
             job.chunks_total = job.chunks_done + left.chunks;
@@ -107,7 +107,7 @@ impl TermState {
             if left.is_empty() && job.state == JobState::Running && job.kind != JobKind::Drain {
                 job.state = JobState::Done;
             }
-            if let Some(line) = held_up.as_ref().filter(|_| !left.is_empty()).map(|line| JobNote::Text(line.clone()))
+            if let Some(line) = blocked.as_ref().filter(|_| !left.is_empty()).map(|line| JobNote::Text(line.clone()))
                 && job.log.last().is_none_or(|(_, last)| *last != line)
             {
                 job.log.push((survey.made_at_ms, line));
@@ -116,9 +116,9 @@ impl TermState {
         let targets = survey.tasks.iter().flat_map(|task| &task.writes).map(|(node, _)| *node);
         let awaited: BTreeSet<_> = targets.chain(survey.waiting_for_space.keys().copied()).collect();
         self.refused_for_space.retain(|node| awaited.contains(node));
-        let at_work: HashSet<_> = survey.tasks.iter().map(|task| task.asset).collect();
+        let active: HashSet<_> = survey.tasks.iter().map(|task| task.asset).collect();
         let to_place: HashSet<_> = survey.ready_to_place.iter().map(|(asset, _)| *asset).collect();
-        self.verified.lock().retain(|asset| at_work.contains(&asset) || to_place.contains(&asset));
+        self.verified.lock().retain(|asset| active.contains(&asset) || to_place.contains(&asset));
     }
 
     /// Starts a survey; returns the tasks that failed recently.
@@ -144,8 +144,8 @@ impl TermState {
     pub(crate) fn is_allowed(&self, work: TaskKind) -> bool {
         let state_of = |work| self.jobs.iter().find(|job| TaskKind::of_job(job) == Some(work)).map(|job| job.state);
         let work = self.effective_kind(work);
-        let held_up = matches!(work, TaskKind::Drain(_)) && state_of(TaskKind::Move) == Some(JobState::Paused);
-        state_of(work) == Some(JobState::Running) && !held_up
+        let blocked = matches!(work, TaskKind::Drain(_)) && state_of(TaskKind::Move) == Some(JobState::Paused);
+        state_of(work) == Some(JobState::Running) && !blocked
     }
 
     fn job(&mut self, work: TaskKind) -> Option<&mut JobRecord> {
@@ -170,7 +170,7 @@ impl TermState {
         self.recent_failures.record_success(&task.key());
     }
 
-    /// Whether a failed repair should be retried before this task. `looking` is how long a survey takes.
+    /// Whether a failed repair should be retried before this task.
     pub(crate) fn yields_to_repair(&self, task: &CopyTask, survey_time: Duration, now: Duration) -> bool {
         task.class() == TaskClass::Move && self.recent_failures.is_repair_retry_due(now, survey_time)
     }
@@ -242,9 +242,12 @@ impl TermState {
         if is_held_up || context.current_layout().is_none_or(|layout| !context.may_move_to(layout.epoch)) {
             return FullNodeReport::default();
         }
-        let lacking = survey.waiting_for_space.keys().chain(&self.refused_for_space);
+        let full_ids = survey.waiting_for_space.keys().chain(&self.refused_for_space);
         let placed = |node: &NodeId| survey.placed_bytes.get(node).copied().unwrap_or_default();
-        FullNodeReport { nodes: lacking.map(|node| (*node, placed(node))).collect(), written_bytes: self.written_bytes }
+        FullNodeReport {
+            nodes: full_ids.map(|node| (*node, placed(node))).collect(),
+            written_bytes: self.written_bytes,
+        }
     }
 
     pub(crate) fn status(&mut self, context: &PassContext, survey: &Survey, now: Duration) -> RepairStatus {
@@ -253,7 +256,7 @@ impl TermState {
         let rates = (self.repair_rate.bytes_per_s(now), self.move_rate.bytes_per_s(now));
         let mut moving: Vec<_> = self.jobs.iter().filter(|job| job.kind != JobKind::Repair).collect();
         moving.sort_by_key(|job| (job.state != JobState::Running, job.id));
-        let mending = self.jobs.iter().find(|job| job.kind == JobKind::Repair);
+        let repair_job = self.jobs.iter().find(|job| job.kind == JobKind::Repair);
         let any = |is: fn(TaskKind) -> bool| survey.tasks.iter().any(|task| is(task.kind));
         let progress = |job: Option<&JobRecord>, rate: Option<u64>, has_tasks: bool| {
             let state = match job {
@@ -279,7 +282,7 @@ impl TermState {
             }
         };
         let moves = progress(moving.first().copied(), rates.1, any(|work| work != TaskKind::Repair));
-        let repair = match mending {
+        let repair = match repair_job {
             Some(job) => progress(Some(job), rates.0, any(|work| work == TaskKind::Repair)),
             // other writes are also a reason why not everything is healthy
             None => moves.clone(),

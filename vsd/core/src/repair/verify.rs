@@ -131,8 +131,8 @@ impl VerifiedReplicas {
     }
 
     /// Forgets all other assets.
-    pub fn retain(&mut self, is_wanted: impl Fn(AssetId) -> bool) {
-        self.pairs.retain(|asset, _| is_wanted(*asset));
+    pub fn retain(&mut self, keep: impl Fn(AssetId) -> bool) {
+        self.pairs.retain(|asset, _| keep(*asset));
         self.count = self.pairs.values().map(HashSet::len).sum();
     }
 }

@@ -35,7 +35,8 @@ const EIO: i32 = 5;
 
 /// A put of `bytes` for the asset with this number.
 ///
-/// # Panics When the length is not that of a chunk.
+/// # Panics
+/// When the length is not that of a chunk.
 #[must_use]
 pub fn put(asset: u64, bytes: Bytes) -> Put {
     let hash = Hash::of(&bytes);

@@ -102,7 +102,8 @@ impl Decoder {
 
     /// Whether the input is accepted.
     ///
-    /// # Panics When accepted input is inconsistent, or differs after encoding it again.
+    /// # Panics
+    /// When accepted input is inconsistent, or differs after encoding it again.
     #[must_use]
     pub fn accepts(self, bytes: &[u8]) -> bool {
         match self {

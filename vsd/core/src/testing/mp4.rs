@@ -7,7 +7,8 @@ const SAMPLE_IS_NON_SYNC: u32 = 0x1_0000;
 
 /// A box with this type and content.
 ///
-/// # Panics When it is too long.
+/// # Panics
+/// When it is too long.
 #[must_use]
 pub fn boxed(kind: &[u8; 4], body: &[u8]) -> Vec<u8> {
     let length = u32::try_from(body.len() + 8).expect("a short box");

@@ -29,8 +29,8 @@ impl SimRng {
 
     /// Which unsynced changes survive: none, all, or each by chance.
     pub(super) fn survival(&mut self) -> impl FnMut() -> bool {
-        let mood = self.below(4);
-        move || match mood {
+        let mode = self.below(4);
+        move || match mode {
             0 => false,
             1 => true,
             _ => self.below(2) == 0,

@@ -25,7 +25,8 @@ pub struct SparseSuperblock {
 
 /// A full superblock of chunks with this length, numbered from `first`.
 ///
-/// # Panics When no such chunk fits.
+/// # Panics
+/// When no such chunk fits.
 #[must_use]
 pub fn superblock(config: &EngineConfig, number: u32, chunk_bytes: u32, first: u64) -> SparseSuperblock {
     let record = record_bytes(chunk_bytes);

@@ -269,9 +269,9 @@ impl NodeHost for TestCluster {
         }
     }
 
-    async fn query_chunks(&self, question: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
+    async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
         let inner = self.inner();
-        let has = |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&question.node));
+        let has = |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
         chunks.iter().map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing }).collect()
     }
 

@@ -29,12 +29,14 @@ pub trait UploadHost: Send + Sync {
 
     /// Whether the whole file of this length is durable in the spool. Anything behind its end is cut off.
     ///
-    /// # Errors When the spool cannot be used.
+    /// # Errors
+    /// When the spool cannot be used.
     fn is_spooled(&self, bytes: u64) -> Result<bool, Failure>;
 
     /// Whether the spool has room for this many more bytes.
     ///
-    /// # Errors `NoSpace` if it has not.
+    /// # Errors
+    /// `NoSpace` if it has not.
     fn check_spool_space(&self, more: u64) -> Result<(), Failure>;
 
     fn read_spool(&self, at: u64, bytes: usize) -> impl Future<Output = Result<Bytes, Failure>> + Send;
@@ -53,12 +55,14 @@ pub trait UploadHost: Send + Sync {
 
     /// Runs ffprobe on the spooled file and plans its tracks.
     ///
-    /// # Errors When ffprobe fails or finds nothing playable.
+    /// # Errors
+    /// When ffprobe fails or finds nothing playable.
     fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
 
     /// Starts ffmpeg, which converts the spooled file to a track.
     ///
-    /// # Errors When it cannot be started. The file is not the reason.
+    /// # Errors
+    /// When it cannot be started. The file is not the reason.
     fn start_process(&self, track: &TrackPlan) -> Result<Self::MediaProcess, Failure>;
 
     /// Waits until this much memory may be used.
@@ -77,12 +81,14 @@ pub trait UploadHost: Send + Sync {
 pub trait Program: Send {
     /// The next output; `None` at the end.
     ///
-    /// # Errors When there will be no more, because it hangs or takes too long.
+    /// # Errors
+    /// When there will be no more, because it hangs or takes too long.
     fn read(&mut self) -> impl Future<Output = Result<Bytes, ProcessError>> + Send;
 
     /// Waits for the exit after the end of the output.
     ///
-    /// # Errors When the output is incomplete.
+    /// # Errors
+    /// When the output is incomplete.
     fn wait(&mut self) -> impl Future<Output = Result<(), ProcessError>> + Send;
 
     fn kill(self) -> impl Future<Output = ()> + Send;

@@ -36,8 +36,8 @@ const RETRY_DELAY: Duration = Duration::from_secs(5);
 pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
     let mut was_held = false;
     loop {
-        let looked = check_lease(host, upload, was_held).await;
-        let (renewal, pause) = looked.unwrap_or_else(|failure| {
+        let checked = check_lease(host, upload, was_held).await;
+        let (renewal, pause) = checked.unwrap_or_else(|failure| {
             host.on_event(UploadEvent::LeaseNotRenewed(&failure));
             (LeaseAction::Wait, RETRY_DELAY)
         });
@@ -106,7 +106,8 @@ pub struct UploadScan {
     pub takeover_after: Duration,
 }
 
-/// # Errors When the tables cannot be read.
+/// # Errors
+/// When the tables cannot be read.
 pub fn scan_uploads(view: &View<'_>, node: NodeId) -> Result<UploadScan, TableError> {
     let (now, lease_ms) = (view.cluster_time()?, view.setting(SettingName::UploadLease)?);
     let silence = Duration::from_millis(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES));

@@ -204,9 +204,9 @@ impl<W: UploadHost> TrackWriter<'_, W> {
         };
         let track = Track { init: init.to_vec(), ..plan.track.clone() };
         let (sender, segments) = mpsc::channel(0);
-        let cutting = self.segment_output(plan, output, sender);
+        let segmenting = self.segment_output(plan, output, sender);
         let writing = self.write(track, segments, |until_us, _| reached(until_us)).map_err(TrackError::StoreFailed);
-        let ((), track) = try_join(cutting, writing).await?;
+        let ((), track) = try_join(segmenting, writing).await?;
         if track.segments == 0 { Err(TrackError::CopyFailed("ffmpeg wrote no frames".to_owned())) } else { Ok(track) }
     }
 

@@ -47,7 +47,8 @@ pub struct GroupData {
 impl GroupData {
     /// The group with its members' bytes. Computing parity and hashes takes long.
     ///
-    /// # Panics When there is no data, or a chunk is too long.
+    /// # Panics
+    /// When there is no data, or a chunk is too long.
     #[must_use]
     pub fn encode(self, asset: AssetId, track: &str, scheme: Scheme) -> (ChunkGroup, Vec<Bytes>) {
         let Self { no, data: mut members, .. } = self;

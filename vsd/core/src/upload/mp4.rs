@@ -55,7 +55,8 @@ pub struct Splitter {
 impl Splitter {
     /// Adds bytes of the stream. Returns the pieces that they complete.
     ///
-    /// # Errors When the stream is not a fragmented MP4 with one track.
+    /// # Errors
+    /// When the stream is not a fragmented MP4 with one track.
     pub fn push(&mut self, bytes: &[u8]) -> Result<Vec<Mp4Piece>, Mp4Error> {
         self.pending.extend_from_slice(bytes);
         let mut pieces = Vec::new();
@@ -69,7 +70,8 @@ impl Splitter {
 
     /// The stream has ended.
     ///
-    /// # Errors When it ended inside a box, or between a `moof` and its `mdat`.
+    /// # Errors
+    /// When it ended inside a box, or between a `moof` and its `mdat`.
     pub fn finish(self) -> Result<(), Mp4Error> {
         if self.pending.is_empty() && self.moof.is_none() { Ok(()) } else { Err(Mp4Error::Truncated) }
     }

@@ -119,14 +119,14 @@ fn rejected(why: impl Into<String>) -> Failure {
 
 /// Processes an upload whose file is complete in the spool or stored, with retries, and renews its lease.
 pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
-    let keeping = async {
+    let renewing = async {
         keep_lease(host, upload).await;
         host.on_event(UploadEvent::OwnershipLost);
         host.cancel();
         // the attempt ends by itself
         pending().await
     };
-    select(pin!(retry_until_done(host, upload)), pin!(keeping)).await.factor_first().0
+    select(pin!(retry_until_done(host, upload)), pin!(renewing)).await.factor_first().0
 }
 
 async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
@@ -421,15 +421,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         self.commit_or_reject(plan, tracks, &lost).await
     }
 
-    /// A video without any picture, or an audio file without any sound, has failed. Other lost tracks are recorded.
+    /// The upload fails if a video has no video track, or an audio file no audio track. Other lost tracks are recorded.
     async fn commit_or_reject(
         &self,
         plan: MediaPlan,
         tracks: Vec<Track>,
         lost: &[(TrackPlan, String)],
     ) -> Result<(), AttemptError> {
-        let is_film = plan.tracks.iter().any(|track| track.track.kind == TrackKind::Video);
-        let main = if is_film { TrackKind::Video } else { TrackKind::Audio };
+        let has_video = plan.tracks.iter().any(|track| track.track.kind == TrackKind::Video);
+        let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
         let mut source = plan.source;
         for (track, why) in lost {
             self.host.on_event(UploadEvent::TrackSkipped { track: &track.track.name, why });

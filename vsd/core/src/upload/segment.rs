@@ -62,7 +62,8 @@ impl OpenSegment {
 impl Segmenter {
     /// Adds a fragment. Returns the segment that it ends, if any.
     ///
-    /// # Errors When the stream cannot be cut.
+    /// # Errors
+    /// When the stream cannot be cut.
     pub fn push(&mut self, fragment: &Fragment) -> Result<Option<MediaSegment>, SegmentError> {
         let ends = fragment.keyframe && self.open.as_ref().is_some_and(|open| open.wants_to_end(fragment.start_us));
         let done = if ends { self.finish() } else { None };

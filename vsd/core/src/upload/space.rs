@@ -31,7 +31,8 @@ pub struct InsufficientSpace {
 
 /// Whether an original of this length may fit on the nodes of the layout in this scheme.
 ///
-/// # Errors When it cannot.
+/// # Errors
+/// When it cannot.
 pub fn check_capacity(
     original_bytes: u64,
     scheme: Scheme,

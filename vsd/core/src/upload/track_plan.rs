@@ -193,7 +193,8 @@ struct Disposition {
 
 /// Reads the output of `ffprobe -show_format -show_streams` as JSON.
 ///
-/// # Errors When there is nothing to play.
+/// # Errors
+/// When there is nothing to play.
 pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     let probe: Probe = serde_json::from_slice(probe_json).map_err(|error| MediaError::Unreadable(error.to_string()))?;
     let mut source = SourceInfo {
@@ -323,7 +324,7 @@ fn fps_milli(rate: &str) -> u32 {
 mod tests {
     use super::*;
 
-    const FILM: &str = r#"{"format":{"format_name":"matroska,webm","duration":"12.5"},"streams":[
+    const VIDEO_PROBE: &str = r#"{"format":{"format_name":"matroska,webm","duration":"12.5"},"streams":[
         {"index":0,"codec_type":"video","codec_name":"h264","width":640,"height":360,"pix_fmt":"yuv420p",
          "avg_frame_rate":"30000/1001"},
         {"index":1,"codec_type":"audio","codec_name":"vorbis","sample_rate":"48000","channels":2,"tags":{"language":"eng"}},
@@ -336,7 +337,7 @@ mod tests {
 
     #[test]
     fn streams_are_classified_by_the_media_rules() {
-        let plan = plan_media(FILM.as_bytes()).expect("playable");
+        let plan = plan_media(VIDEO_PROBE.as_bytes()).expect("playable");
         let tracks: Vec<_> =
             plan.tracks.iter().map(|t| (t.track.name.as_str(), t.stream, t.mode, t.track.codec.as_str())).collect();
         assert_eq!(

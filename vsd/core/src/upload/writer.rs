@@ -52,10 +52,11 @@ type WrittenFlag = Arc<lock::Mutex<bool>>;
 pub struct WriteDedup(Mutex<BTreeMap<DedupKey, WrittenFlag>>);
 
 impl WriteDedup {
-    /// The result of `write`, or the default if an identical group was written for the same part. If a parallel write
-    /// fails, this one is done.
+    /// The result of `write`, or the default if an identical group was written for the same part. If a concurrent write
+    /// of the group fails, this one runs instead.
     ///
-    /// # Errors Those of `write`.
+    /// # Errors
+    /// Those of `write`.
     pub async fn write_once<T: Default, E>(
         &self,
         part: u32,
@@ -114,8 +115,8 @@ mod tests {
         };
         let zeros = block_on(join_all((0..9).map(|_| write(0, b"zeros"))));
         assert_eq!(zeros.iter().filter(|written| written.is_err()).count(), 1, "{zeros:?}");
-        let told: Vec<_> = zeros.into_iter().flatten().flatten().collect();
-        assert_eq!((told, writes.get()), (vec![2], 2), "one failed, one did it");
+        let results: Vec<_> = zeros.into_iter().flatten().flatten().collect();
+        assert_eq!((results, writes.get()), (vec![2], 2), "one failed, one did it");
 
         assert_eq!(block_on(write(0, b"zeros")), Ok(vec![]));
         assert_eq!(block_on(write(0, b"other")), Ok(vec![3]));
@@ -172,7 +173,8 @@ impl<W: UploadHost> TrackWriter<'_, W> {
 
     /// Writes the segments of a track as they come. `stored` receives the stored duration and bytes.
     ///
-    /// # Errors When a chunk or a part cannot be stored for too long.
+    /// # Errors
+    /// When a chunk or a part cannot be stored for too long.
     pub(crate) async fn write(
         &self,
         track: Track,

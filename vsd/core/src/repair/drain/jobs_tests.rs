@@ -1,5 +1,4 @@
-//! Leaders that change, with commands that were decided long before they are applied, against operators who change
-//! their minds.
+//! Tests node jobs under leader changes, delayed commands and conflicting operator actions.
 
 use crate::meta::test::begin;
 use std::collections::BTreeMap;
@@ -23,9 +22,9 @@ use crate::meta::{
 
 #[derive(Clone, Debug)]
 enum Act {
-    Wish {
+    SetState {
         node: u64,
-        wish: DesiredState,
+        desired: DesiredState,
     },
     /// Of the newest jobs.
     Control {
@@ -63,12 +62,12 @@ enum Act {
 const NODES: u8 = 4;
 
 fn act() -> impl Strategy<Value = Act> {
-    let wish =
+    let desired =
         prop::sample::select(vec![DesiredState::In, DesiredState::Draining, DesiredState::Out, DesiredState::Out]);
     let actions = [JobAction::Cancel, JobAction::Cancel, JobAction::Retry, JobAction::Pause, JobAction::Resume];
     let node = || 1..=u64::from(NODES);
     prop_oneof![
-        3 => (node(), wish).prop_map(|(node, wish)| Act::Wish { node, wish }),
+        3 => (node(), desired).prop_map(|(node, desired)| Act::SetState { node, desired }),
         3 => (0usize..3, prop::sample::select(actions.to_vec())).prop_map(|(nth, action)| Act::Control { nth, action }),
         2 => Just(Act::Layout),
         2 => Just(Act::Placed),
@@ -102,7 +101,9 @@ impl Cluster {
     fn act(&mut self, act: &Act) {
         let view = self.context.view();
         let commands = match *act {
-            Act::Wish { node, wish } => vec![Command::NodeSetDesiredState { node: NodeId(node), desired_state: wish }],
+            Act::SetState { node, desired } => {
+                vec![Command::NodeSetDesiredState { node: NodeId(node), desired_state: desired }]
+            }
             Act::Control { nth, action } => {
                 let jobs = view.jobs(None, 1_000).expect("readable");
                 let newest = jobs.iter().rev().nth(nth).map(|job| job.id);

@@ -30,7 +30,7 @@ impl Model {
                 Err(ChunkReadError::Corrupt { .. }) => {
                     let expectation = self.expectation(name);
                     let excused = expectation.damaged.is_some() || expectation.is_unchecked || expectation.may_reappear;
-                    assert!(excused, "INT-1: {name} is said to be damaged");
+                    assert!(excused, "INT-1: {name} is reported as damaged");
                     assert!(reader.damaged(None, usize::MAX).contains(&key), "damage of {name} is not remembered");
                     self.count("found by scrub");
                 }

@@ -36,10 +36,10 @@ thread_local! {
 fn without_panic_output<T>(f: impl FnOnce() -> T) -> T {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
-        let loud = panic::take_hook();
+        let default_hook = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
             if !QUIET.get() {
-                loud(info);
+                default_hook(info);
             }
         }));
     });
@@ -51,7 +51,8 @@ fn without_panic_output<T>(f: impl FnOnce() -> T) -> T {
 
 /// Runs the case of a seed.
 ///
-/// # Errors When an invariant is violated.
+/// # Errors
+/// When an invariant is violated.
 pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
     let mut bytes = [0; 32];
     bytes[..8].copy_from_slice(&seed.to_le_bytes());

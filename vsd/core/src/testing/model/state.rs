@@ -271,9 +271,9 @@ impl Model {
             Err(_) if self.killing => return,
             Err(error) => panic!("DSK-1: damage is no reason not to open: {error}"),
         };
-        let hazy = self.killing || (read_fault && self.faults().read_fails_after.is_none());
-        self.has_damage |= hazy;
-        self.read_all = !hazy && self.unreadable.is_empty();
+        let uncertain = self.killing || (read_fault && self.faults().read_fails_after.is_none());
+        self.has_damage |= uncertain;
+        self.read_all = !uncertain && self.unreadable.is_empty();
         self.withholding = engine.read_only_reason().is_some();
         self.failed_fsync |= matches!(engine.read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
         self.engine = Some(engine);
@@ -282,10 +282,10 @@ impl Model {
         let unreadable = self.names_in(&self.unreadable, |_| true);
         let everything: Vec<_> = self.disk.files().into_keys().map(|file| (file, 0..usize::MAX)).collect();
         let is_tombstone = |header: &RecordHeader| header.kind == StoredKind::Tombstone;
-        let unburied = self.names_in(if hazy { &everything } else { &self.unreadable }, is_tombstone);
+        let lost_tombstones = self.names_in(if uncertain { &everything } else { &self.unreadable }, is_tombstone);
         for (expectation, name) in self.expectations.iter_mut().zip(0..) {
-            expectation.is_unchecked = self.withholding || hazy || unreadable.contains(&name);
-            if unburied.contains(&name) && !expectation.promised {
+            expectation.is_unchecked = self.withholding || uncertain || unreadable.contains(&name);
+            if lost_tombstones.contains(&name) && !expectation.promised {
                 (expectation.may_reappear, expectation.possible) = (true, true);
             }
             expectation.possible |= expectation.put_in_doubt;
@@ -332,7 +332,7 @@ impl Model {
                     assert!(self.killing || self.engine().read_only_reason().is_some(), "DSK-1: refused once only");
                 }
                 Err(WriteError::Full) => {
-                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is said to be full")
+                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is reported as full")
                 }
                 Err(WriteError::Io(error)) => assert!(writes_fail, "DSK-1: {change:?} failed without cause: {error}"),
                 Ok(_) => {}
@@ -419,7 +419,7 @@ impl Model {
             }
             Ok(WriteOutcome::Absent) => {
                 let excused = !expectation.promised || expectation.damaged.is_some() || expectation.is_unchecked;
-                assert!(excused, "DUR-1: {name} is said to be absent");
+                assert!(excused, "DUR-1: {name} is reported as absent");
                 expectation.promised = false;
                 self.count("absent");
             }
@@ -469,7 +469,7 @@ impl Model {
                 Ok(other) => panic!("{other:?} is no answer to a move"),
                 Err(WriteError::Io(error)) => assert!(writes_fail, "DSK-1: a move failed without cause: {error}"),
                 Err(WriteError::Full) => {
-                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is said to be full")
+                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is reported as full")
                 }
                 Err(WriteError::ReadOnly(_)) => assert!(self.killing || self.engine().read_only_reason().is_some()),
             }

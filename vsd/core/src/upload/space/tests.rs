@@ -31,7 +31,7 @@ fn left(mib: u64) -> DiskUsage {
 }
 
 /// The same as reported by the node.
-fn told(mib: u64) -> DiskUsage {
+fn reported(mib: u64) -> DiskUsage {
     DiskUsage { used_bytes: 400 * MIB, total_bytes: 1_000 * MIB, reported_available_bytes: Some(mib * MIB) }
 }
 
@@ -60,7 +60,7 @@ proptest! {
     #[test]
     fn upload_fits_if_a_quorum_can_be_written(
         nodes in vec(option::weighted(0.9, 0..60_u64), 1..8),
-        tell in any::<bool>(),
+        reports_room in any::<bool>(),
         groups in 1..120_u64,
         copies in option::of(1..=5_u8),
     ) {
@@ -68,9 +68,9 @@ proptest! {
         let scheme = copies.map_or(Scheme::ERASURE_CODED, Scheme::Replicate);
         prop_assume!(!scheme.is_erasure_coded() || layout.width() >= scheme.width());
         let group = group(scheme);
-        let says = if tell { told } else { left };
+        let usage_of = if reports_room { reported } else { left };
         let mut usage: BTreeMap<_, _> =
-            (1..).map(NodeId).zip(&nodes).filter_map(|(id, mib)| Some((id, says((*mib)?)))).collect();
+            (1..).map(NodeId).zip(&nodes).filter_map(|(id, mib)| Some((id, usage_of((*mib)?)))).collect();
         usage.insert(NodeId(99), left(900));
         let slack = SLACK_BYTES / MIB;
         let rooms = nodes.iter().map(|mib| mib.map_or(u64::MAX, |mib| mib + slack)).collect();
@@ -91,7 +91,7 @@ fn a_stripe_needs_a_third_more_than_its_data() {
 #[test]
 fn error_lists_free_space_per_node() {
     let full = DiskUsage { used_bytes: 48 * MIB, total_bytes: 48 * MIB, reported_available_bytes: None };
-    let usage = BTreeMap::from([(NodeId(1), left(3)), (NodeId(2), full), (NodeId(3), told(0))]);
+    let usage = BTreeMap::from([(NodeId(1), left(3)), (NodeId(2), full), (NodeId(3), reported(0))]);
     let shortage = check_capacity(70 * MIB, Scheme::REPLICATED, &layout(3), &usage).expect_err("no room");
     let failure = Failure::from(shortage);
     assert_eq!((failure.code, failure.what.as_str()), (ErrorCode::NoSpace, "the cluster has no room for 70.0 MiB"));
