@@ -1,4 +1,4 @@
-//! `vsctl lab chaos`: injects one fault after the other while clients put load on the cluster, then checks its guarantees.
+//! `vsctl lab chaos`: injects faults one at a time under load, then checks the guarantees.
 
 use std::{path::PathBuf, time::Duration};
 

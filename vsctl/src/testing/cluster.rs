@@ -81,8 +81,9 @@ impl Cluster {
         (0..self.members.len()).filter(|at| self.members[*at].supervisor.is_some()).collect()
     }
 
-    /// Locks the cluster for one lab while the returned value exists, because two could cause more failures than it tolerates. The
-    /// lock is an abstract socket: `vsd dev` and its labs run on the same machine, and the system frees the name.
+    /// Locks the cluster for one lab while the returned value exists, because two could cause more failures than it
+    /// tolerates. The lock is an abstract socket: `vsd dev` and its labs run on the same machine, and the system frees
+    /// the name.
     ///
     /// # Errors
     /// `Conflict` when another lab has the lock.
@@ -245,8 +246,8 @@ impl Cluster {
         Ok(listed.into_iter().flat_map(|list| list.items).collect())
     }
 
-    /// Waits until every node is up, every voter in sync, and every chunk repaired after `since_ms` (since 1970). Returns false when
-    /// that takes longer than `limit`, or when a node has exited.
+    /// Waits until every node is up, every voter in sync, and every chunk repaired after `since_ms` (since 1970).
+    /// Returns false when that takes longer than `limit`, or when a node has exited.
     ///
     /// # Errors
     /// `Unreachable` when the `vsd dev` of the cluster has ended.
@@ -271,7 +272,7 @@ impl Cluster {
         tokio::time::timeout(limit, recovered).await.unwrap_or(Ok(false))
     }
 
-    /// Fails with `Conflict` when a node has exited by itself, and with `Unreachable` when the `vsd dev` of the cluster has ended.
+    /// Fails with `Conflict` when a node has exited by itself, and with `Unreachable` when `vsd dev` has ended.
     async fn check_processes(&self) -> Result<(), Failure> {
         let hint = "start another cluster: `vsd dev --nodes 3`";
         match self.processes().await {
@@ -332,8 +333,8 @@ impl Cluster {
 
     async fn is_repaired(&self, since_ms: u64) -> bool {
         let ask = |client: Client, request| async move { client.admin().repair_status(request).await };
-        let asked = self.client.query(CALL_TIMEOUT, v1::RepairStatusRequest { forwarded: false }, ask).await;
-        asked.is_ok_and(|status| {
+        let response = self.client.query(CALL_TIMEOUT, v1::RepairStatusRequest { forwarded: false }, ask).await;
+        response.is_ok_and(|status| {
             let status = status.value;
             let has_checked = status.last_pass_at_ms.is_some_and(|at_ms| at_ms > since_ms);
             has_checked && status.chunks_degraded == 0 && status.chunks_missing == 0
@@ -359,8 +360,8 @@ impl Cluster {
             let ended_at_ms = dir.last.as_ref().and_then(|last| last.ended_at_ms);
             dir.run.is_none() && ended_at_ms.is_some_and(|at_ms| at_ms >= since_ms)
         };
-        let asked = call(CALL_TIMEOUT, client.admin().get_care(request)).await;
-        asked.is_ok_and(|care| care.items.iter().all(is_over))
+        let response = call(CALL_TIMEOUT, client.admin().get_care(request)).await;
+        response.is_ok_and(|maintenance| maintenance.items.iter().all(is_over))
     }
 }
 

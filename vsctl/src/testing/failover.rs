@@ -1,4 +1,4 @@
-//! `vsctl lab failover`: kills the leader repeatedly, and measures when the cluster takes writes and answers reads again.
+//! `vsctl lab failover`: kills the leader repeatedly, and measures when writes and reads resume.
 
 use std::time::{Duration, Instant};
 

@@ -1,5 +1,5 @@
-//! Clients that put load on the cluster while faults happen: they upload, download and play videos, and read and write metadata. All
-//! results go to the oracle.
+//! Clients that put load on the cluster while faults happen: they upload, download and play videos, and read and write
+//! metadata. All results go to the oracle.
 
 use std::{
     cell::{Cell, RefCell},

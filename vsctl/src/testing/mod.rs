@@ -4,7 +4,8 @@
 //! `schedule`, `oracle` and `verdict` decide and do no I/O; the other modules act.
 //!
 //! Invariants:
-//! - Never more nodes fail at once than the cluster tolerates, and a fault starts only after the cluster has recovered from the last.
+//! - Never more nodes fail at once than the cluster tolerates, and a fault starts only after the cluster has recovered
+//!   from the last.
 //! - Only acknowledged writes are required to exist. After a timeout both outcomes are right.
 //! - Faults end by themselves, even if this process dies.
 

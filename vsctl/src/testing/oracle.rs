@@ -1,4 +1,5 @@
-//! Records the results of all operations, and checks later reads against acknowledged writes. Times count from the start of the lab.
+//! Records the results of all operations, and checks later reads against acknowledged writes. Times count from the
+//! start of the lab.
 
 use std::{collections::BTreeMap, fmt, time::Duration};
 
@@ -170,10 +171,10 @@ mod tests {
         }
         oracle.record(Operation::Write, OperationResult::Unknown, s(9));
         assert_eq!(oracle.longest_pause(Operation::Write, s(0), s(9)), s(5));
-        assert_eq!(oracle.longest_pause(Operation::Write, s(4), s(5)), s(5), "all of a pause counts");
-        assert_eq!(oracle.longest_pause(Operation::Write, s(7), s(8)), s(1), "what ended before does not");
-        assert_eq!(oracle.longest_pause(Operation::Write, s(8), s(30)), s(22), "nothing has come since");
-        assert_eq!(oracle.longest_pause(Operation::Chunk, s(0), s(30)), s(30), "nothing ever came");
+        assert_eq!(oracle.longest_pause(Operation::Write, s(4), s(5)), s(5), "the whole pause counts");
+        assert_eq!(oracle.longest_pause(Operation::Write, s(7), s(8)), s(1), "earlier pauses do not count");
+        assert_eq!(oracle.longest_pause(Operation::Write, s(8), s(30)), s(22), "no success since");
+        assert_eq!(oracle.longest_pause(Operation::Chunk, s(0), s(30)), s(30), "no success at all");
         assert_eq!(oracle.count(Operation::Write), OperationCounts { acknowledged: 4, failed: 0, unknown: 1 });
     }
 
@@ -189,7 +190,7 @@ mod tests {
         assert_eq!(oracle.stale, Vec::<String>::new());
         oracle.acknowledge_write(second);
         oracle.check_read(floor, first);
-        assert_eq!(oracle.stale.len(), 0, "it began before");
+        assert_eq!(oracle.stale.len(), 0, "the read started earlier");
         oracle.check_read(oracle.last_acknowledged_write(), first);
         oracle.check_read(oracle.last_acknowledged_write(), 3);
         assert_eq!(oracle.stale.len(), 2);

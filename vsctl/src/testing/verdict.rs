@@ -214,17 +214,17 @@ mod tests {
     #[test]
     fn names_each_violated_guarantee() {
         let healthy = healthy();
-        let something = ["x".to_owned()];
-        assert_eq!(broken(&judge(&healthy, &[], &something, &[])), ["DUR-1"]);
-        let but = |change: fn(&mut Oracle)| {
+        let violation = ["x".to_owned()];
+        assert_eq!(broken(&judge(&healthy, &[], &violation, &[])), ["DUR-1"]);
+        let broken_after = |change: fn(&mut Oracle)| {
             let mut oracle = healthy.clone();
             change(&mut oracle);
             broken(&judge(&oracle, &[], &[], &[]))
         };
-        assert_eq!(but(|oracle| oracle.videos.clear()), ["DUR-1"]);
-        assert_eq!(but(|oracle| oracle.wrong.push("x".to_owned())), ["INT-1"]);
-        assert_eq!(but(|oracle| oracle.stale.push("x".to_owned())), ["CON-1"]);
-        assert_eq!(broken(&judge(&healthy, &[outcome(FaultKind::FullDisk)], &[], &something)), ["DSK-1"]);
+        assert_eq!(broken_after(|oracle| oracle.videos.clear()), ["DUR-1"]);
+        assert_eq!(broken_after(|oracle| oracle.wrong.push("x".to_owned())), ["INT-1"]);
+        assert_eq!(broken_after(|oracle| oracle.stale.push("x".to_owned())), ["CON-1"]);
+        assert_eq!(broken(&judge(&healthy, &[outcome(FaultKind::FullDisk)], &[], &violation)), ["DSK-1"]);
         let unrepaired = FaultOutcome { recovered_after: None, ..outcome(FaultKind::Corrupt) };
         assert_eq!(broken(&judge(&healthy, &[unrepaired], &[], &[])), ["DUR-1", "DSK-1"]);
 

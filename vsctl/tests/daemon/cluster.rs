@@ -1,4 +1,4 @@
-//! The cluster's verbs against a fake one of three: what is printed, what changes, and what a minority still answers.
+//! Cluster commands against a fake three-node cluster: output, effects, and behaviour without a quorum.
 
 use std::process::Stdio;
 
@@ -57,14 +57,14 @@ async fn without_quorum_only_stale_reads_work() {
         assert!(output.stderr.contains("stale: ") && output.stderr.contains("120ms ago"), "{args:?}: {output:?}");
     }
     assert!(fake.state().change_seqs.is_empty());
-    // With an endpoint on the other side it is found.
+    // An endpoint in the majority makes it succeed.
     let majority = FakeDaemon::start().await;
     let both = format!("{},{}", fake.addr, majority.addr);
     assert_eq!(fake.run(&["cluster", "status", "-e", &both]).await.exit, Some(0));
 }
 
 #[tokio::test]
-async fn topics_are_found_by_help() {
+async fn help_finds_topics() {
     let home = tempfile::tempdir().unwrap();
     for args in [&["help", "consistency"][..], &["consistency"]] {
         let output = run_command(vsctl(home.path(), args)).await;
@@ -109,10 +109,13 @@ async fn snapshot_and_verify_print_a_row_per_node() {
     let planned = fake.run(&["cluster", "snapshot", "--dry-run"]).await;
     assert_eq!(planned.stdout, "plan: make a snapshot on n1 n2 n3\n");
     fake.state().snapshots[2].why = "no answer within 2s".to_owned();
-    let partly = fake.run(&["cluster", "snapshot"]).await;
-    assert_eq!(partly.exit, Some(9), "{partly:?}");
-    assert!(partly.stdout.contains("n3        –        –  no answer within 2s"), "{partly:?}");
-    assert!(partly.stderr.contains("1 of 3 nodes made no snapshot") && partly.stderr.contains("  n3\n"), "{partly:?}");
+    let partial = fake.run(&["cluster", "snapshot"]).await;
+    assert_eq!(partial.exit, Some(9), "{partial:?}");
+    assert!(partial.stdout.contains("n3        –        –  no answer within 2s"), "{partial:?}");
+    assert!(
+        partial.stderr.contains("1 of 3 nodes made no snapshot") && partial.stderr.contains("  n3\n"),
+        "{partial:?}"
+    );
 
     let same = fake.run(&["cluster", "verify"]).await;
     let expected = "\
@@ -145,7 +148,7 @@ async fn cluster_watch_fails_over_to_another_node() {
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
     let mut addrs = Vec::new();
     while addrs.len() < 4 {
-        let line = lines.next_line().await.unwrap().expect("it goes on");
+        let line = lines.next_line().await.unwrap().expect("the watch continues");
         let object: Value = serde_json::from_str(&line).unwrap();
         assert!(keys(&object).starts_with("leader term quorum voters members at "), "{line}");
         addrs.push(object["members"][0]["addr"].as_str().unwrap().to_owned());
@@ -154,8 +157,8 @@ async fn cluster_watch_fails_over_to_another_node() {
     let pid = child.id().unwrap().to_string();
     tokio::process::Command::new("kill").args(["-INT", &pid]).status().await.unwrap();
     assert_eq!(child.wait().await.unwrap().code(), Some(130));
-    let nobody = first.run(&["cluster", "watch", "-e", "127.0.0.1:1"]).await;
-    assert_eq!(nobody.exit, Some(7), "{nobody:?}");
+    let unreachable = first.run(&["cluster", "watch", "-e", "127.0.0.1:1"]).await;
+    assert_eq!(unreachable.exit, Some(7), "{unreachable:?}");
 }
 
 #[tokio::test]
@@ -180,8 +183,8 @@ n3 (voter)   127.0.0.1:3  metadata,storage  eu-3  up     0 B / 0 B       0      
     assert_eq!(done.stdout, "✓ n2: zone us-1, weight 0.5\n", "{done:?}");
     assert_eq!(fake.run(&["node", "set", "n2"]).await.exit, Some(2));
 
-    let unasked = fake.run(&["node", "rm", "n3"]).await;
-    assert_eq!(unasked.exit, Some(12), "{unasked:?}");
+    let unconfirmed = fake.run(&["node", "rm", "n3"]).await;
+    assert_eq!(unconfirmed.exit, Some(12), "{unconfirmed:?}");
     assert_eq!(fake.run(&["node", "rm", "n3", "--dry-run"]).await.stdout, "plan: -n3 → nothing moves\n");
     assert_eq!(fake.state().nodes[2].state, "up");
     let removed = fake.run(&["node", "delete", "n3", "-y"]).await;
@@ -197,7 +200,7 @@ async fn pings_are_counted() {
     let none = fake.run(&["node", "ping", "--json"]).await;
     assert_eq!(none.exit, Some(7), "{none:?}");
     assert_eq!(keys(&none.json()["items"][0]), "id addr sent answered min_us avg_us max_us why");
-    // What answers a ping, on one connection after another.
+    // A ping responder that serves one connection at a time.
     let chunks = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     fake.state().nodes[1].addr = chunks.local_addr().unwrap().to_string();
     tokio::spawn(async move {

@@ -1,7 +1,7 @@
-//! A daemon in this process that keeps videos and uploads in memory, and misbehaves when output to; or several that agree.
+//! An in-process fake daemon with in-memory videos and uploads, and injectable faults. Peers share one state.
 
 mod admin;
-pub(crate) mod care;
+pub(crate) mod maintenance;
 
 use std::{
     collections::{HashMap, HashSet},
@@ -33,7 +33,7 @@ pub(crate) struct Spool {
     pub(crate) session: v1::Session,
     pub(crate) bytes: Vec<u8>,
     pub(crate) begun_with: v1::BeginRequest,
-    /// Offsets at which appending began.
+    /// Start offset of each append.
     pub(crate) began_at: Vec<u64>,
 }
 
@@ -41,20 +41,20 @@ pub(crate) struct Spool {
 pub(crate) struct FakeState {
     pub(crate) videos: Vec<v1::Video>,
     pub(crate) spools: HashMap<String, Spool>,
-    /// Break this many streams, each after so many bytes.
+    /// Each entry breaks one stream after that many bytes.
     pub(crate) break_after_bytes: Vec<usize>,
-    /// End this many streams in good order before the client does, each after so many bytes.
+    /// Each entry closes one stream cleanly after that many bytes, before the client does.
     pub(crate) end_after_bytes: Vec<usize>,
     /// Refuse files that begin with this.
     pub(crate) refuse: Option<(Vec<u8>, ErrorCode)>,
-    /// Refuse new uploads but of what is among the videos.
+    /// Refuse new uploads, except duplicates of stored videos.
     pub(crate) is_full: bool,
-    /// The node that has the spools of sessions: its number and address. Others refuse bytes.
+    /// Id and address of the node that holds the spools. Other nodes refuse appends.
     pub(crate) spool_node: Option<(u64, String)>,
-    /// Where bytes came in, stream by stream.
+    /// The node that received each stream.
     pub(crate) appended_at: Vec<String>,
     pub(crate) open_clients: HashSet<String>,
-    /// Numbers of the changes that came, in order.
+    /// Sequence numbers of the writes received, in order.
     pub(crate) change_seqs: Vec<u64>,
     /// Without a quorum only stale reads are answered.
     pub(crate) no_quorum: bool,
@@ -62,13 +62,13 @@ pub(crate) struct FakeState {
     pub(crate) nodes: Vec<v1::NodeInfo>,
     pub(crate) snapshots: Vec<v1::TakenSnapshot>,
     pub(crate) replicas: Vec<v1::Replica>,
-    /// End a stream of the cluster's state after this many pictures.
+    /// End a cluster watch after this many updates.
     pub(crate) watch_updates: usize,
-    pub(crate) storage: care::FakeStorage,
+    pub(crate) storage: maintenance::FakeStorage,
 }
 
 impl FakeState {
-    /// How an upload ends whose hash is offered and whose bytes are here already.
+    /// The result of an upload whose offered hash matches stored content.
     fn find_duplicate(&self, request: &v1::BeginRequest) -> Option<v1::Session> {
         let hash = vs_wire::hash_from_wire(&request.sha256).ok()?.to_string();
         let video = self.videos.iter().find(|video| video.id.starts_with(&hash[..8]))?;
@@ -85,7 +85,7 @@ impl FakeState {
     }
 }
 
-/// What a minority answers.
+/// The error of a node without a quorum.
 fn no_quorum() -> Status {
     let failure = Failure::new(ErrorCode::NoQuorum, "no quorum: 1 of 3 voters reachable (need 2)");
     status_from_failure(&failure.because("n2 10.0.0.12:7400  connection refused"))
@@ -130,7 +130,7 @@ impl FakeDaemon {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A film of the library.
+    /// Adds a video to the library.
     pub(crate) fn add_video(&self, id: &str, title: &str, views: u64) {
         let mut state = self.state();
         let created_at_ms = 1_700_000_000_000 + state.videos.len() as u64;
@@ -145,7 +145,7 @@ impl FakeDaemon {
         });
     }
 
-    /// vsctl, talking to this fake and remembering things in its home.
+    /// A vsctl command that uses this fake's address and home directory.
     pub(crate) fn vsctl(&self, args: &[&str]) -> Command {
         let mut command = vsctl(self.home.path(), args);
         command.env("VSCTL_ENDPOINT", &self.addr);
@@ -156,7 +156,7 @@ impl FakeDaemon {
         run_command(self.vsctl(args)).await
     }
 
-    /// Checks that a changing call is a numbered one of an open session. Dry runs change nothing and need none.
+    /// Checks that a write has an open session and a sequence number. Dry runs need neither.
     fn check_write<T>(&self, request: &Request<T>, dry_run: bool) -> Result<(), Status> {
         let mut state = self.state();
         if state.no_quorum {
@@ -209,7 +209,7 @@ impl FakeDaemon {
         Ok(Response::new(found))
     }
 
-    /// What the daemon would make of the bytes.
+    /// Ingests the spooled bytes as the daemon would.
     fn finish_spool(&self, upload: &str) -> Result<v1::Session, Failure> {
         let mut state = self.state();
         let refuse = state.refuse.clone();
@@ -240,7 +240,7 @@ impl FakeDaemon {
     }
 }
 
-/// vsctl with nothing of the machine's own configuration.
+/// A vsctl command isolated from the machine's configuration.
 pub(crate) fn vsctl(home: &std::path::Path, args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_vsctl"));
     command.args(args).env_clear().kill_on_drop(true).stdin(std::process::Stdio::null());
@@ -263,7 +263,7 @@ impl CommandOutput {
 }
 
 pub(crate) async fn run_command(mut command: Command) -> CommandOutput {
-    let output = tokio::time::timeout(Duration::from_secs(60), command.output()).await.expect("it hangs").unwrap();
+    let output = tokio::time::timeout(Duration::from_secs(60), command.output()).await.expect("timed out").unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
     let Output { status, stdout, stderr } = output;
     CommandOutput { exit: status.code(), stdout: text(stdout), stderr: text(stderr) }
@@ -278,14 +278,14 @@ impl meta_server::Meta for FakeDaemon {
     async fn list_videos(&self, request: Request<v1::ListVideosRequest>) -> Answer<v1::ListVideosResponse> {
         let request = request.into_inner();
         let age_ms = self.check_read(request.consistency())?;
-        // Pages of two, whatever was asked for: the client must not depend on it.
+        // Always pages of two: the client must not rely on the requested page size.
         let from: usize = request.page_token.parse().unwrap_or(0);
         let state = self.state();
-        let wanted = |video: &&v1::Video| match request.statuses.as_slice() {
+        let status_matches = |video: &&v1::Video| match request.statuses.as_slice() {
             [] => video.status() != VideoStatus::Trashed,
             statuses => statuses.contains(&video.status),
         };
-        let all: Vec<_> = state.videos.iter().filter(wanted).cloned().collect();
+        let all: Vec<_> = state.videos.iter().filter(status_matches).cloned().collect();
         let next = from + 2;
         let next_page_token = if next < all.len() { next.to_string() } else { String::new() };
         let items = all.into_iter().skip(from).take(2).collect();
@@ -412,7 +412,7 @@ impl upload_server::Upload for FakeDaemon {
             }
             state.appended_at.push(self.addr.clone());
         }
-        let (give, acks) = tokio::sync::mpsc::channel(16);
+        let (sender, acks) = tokio::sync::mpsc::channel(16);
         tokio::spawn(async move {
             let (budget, limit) = {
                 let mut state = fake.state();
@@ -440,7 +440,7 @@ impl upload_server::Upload for FakeDaemon {
                 let ack = if broken { Err(Status::unavailable("restarting")) } else { Ok(durable) };
                 let ack = ack.map(|durable_offset| v1::AppendResponse { durable_offset });
                 let ended = limit.is_some_and(|limit| taken >= limit);
-                if give.send(ack).await.is_err() || broken || ended {
+                if sender.send(ack).await.is_err() || broken || ended {
                     return;
                 }
             }

@@ -1,4 +1,4 @@
-//! The library's verbs against a fake daemon: what is printed, where, and with what exit code.
+//! Library commands against a fake daemon: stdout, stderr and exit codes.
 
 use crate::fake::{FakeDaemon, run_command, vsctl};
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ async fn lists_are_filtered_sorted_and_paged() {
     let next = sorted.json()["next"].as_str().unwrap().to_owned();
     let more = ["ls", "--json", "--filter", "views>=2", "--sort", "-views", "--limit", "2", "--page-token", &next];
     assert_eq!(ids(&fake.run(&more).await.json()), ["00000002"]);
-    // In the server's order too, page after page, nothing twice and nothing left out.
+    // Paging in server order has no duplicates and no gaps.
     let (mut seen, mut token) = (Vec::new(), "0.".to_owned());
     loop {
         let page = fake.run(&["ls", "--json", "--limit", "1", "--page-token", &token]).await.json();
@@ -86,10 +86,10 @@ async fn rm_is_reversible_and_purge_asks() {
     let planned = fake.run(&["rm", BUNNY, "--dry-run"]).await;
     assert!(planned.stdout.starts_with("plan: move Big Buck Bunny"), "{planned:?}");
     assert_eq!(ids(&fake.run(&["ls", "--json"]).await.json()).len(), 5);
-    let partly = fake.run(&["rm", BUNNY, "ffff"]).await;
-    assert_eq!(partly.exit, Some(9), "{partly:?}");
-    assert!(partly.stderr.contains("undo: vsctl video restore 8f3c2a1e"), "{partly:?}");
-    assert!(partly.stderr.contains("[VS-E0501]") && partly.stderr.contains("[VS-E0901]"), "{partly:?}");
+    let partial = fake.run(&["rm", BUNNY, "ffff"]).await;
+    assert_eq!(partial.exit, Some(9), "{partial:?}");
+    assert!(partial.stderr.contains("undo: vsctl video restore 8f3c2a1e"), "{partial:?}");
+    assert!(partial.stderr.contains("[VS-E0501]") && partial.stderr.contains("[VS-E0901]"), "{partial:?}");
     assert_eq!(ids(&fake.run(&["ls", "--json", "--filter", "status=trashed"]).await.json()), ["8f3c2a1e"]);
     assert_eq!(fake.run(&["video", "restore", BUNNY]).await.exit, Some(0));
     let refused = fake.run(&["video", "purge", BUNNY]).await;

@@ -1,10 +1,10 @@
-//! vsctl as a process against a daemon that is a fake in the test: what is sent, what is said, and with what exit code.
+//! Runs the vsctl binary against a fake daemon, and checks requests, output and exit codes.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should say where")]
 
-mod care;
 mod cluster;
 mod fake;
 mod library;
+mod maintenance;
 mod moves;
 mod uploads;

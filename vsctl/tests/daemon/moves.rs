@@ -3,7 +3,7 @@
 use serde_json::json;
 use vs_wire::v1::{self, NodeWish};
 
-use crate::fake::{FakeDaemon, care};
+use crate::fake::{FakeDaemon, maintenance};
 
 fn planned(node: u64, chunks_in: u64, chunks_out: u64) -> v1::PlannedNode {
     let bytes = |chunks: u64| chunks << 21;
@@ -19,12 +19,12 @@ fn planned(node: u64, chunks_in: u64, chunks_out: u64) -> v1::PlannedNode {
     }
 }
 
-/// A cluster in which anything would move five chunks from n3 to the others.
+/// A cluster where every plan moves five chunks from n3 to the other nodes.
 async fn cluster() -> FakeDaemon {
     let fake = FakeDaemon::start().await;
     let mut state = fake.state();
     state.nodes[2].chunks = 5;
-    state.storage.layouts = vec![care::layout(1, [1, 2, 3])];
+    state.storage.layouts = vec![maintenance::layout(1, [1, 2, 3])];
     state.storage.plan = v1::PlanLayoutResponse {
         epoch: 2,
         changed: true,
@@ -64,15 +64,15 @@ async fn node_drain_and_undrain() {
 
     let left = fake.run(&["node", "drain", "n3", "--no-wait", "--json"]).await.json();
     assert_eq!((&left["state"], &left["job"]), (&json!("draining"), &json!("j2")));
-    assert_eq!(fake.state().storage.jobs[1].state, "running", "nobody waited");
+    assert_eq!(fake.state().storage.jobs[1].state, "running", "the command did not wait");
 }
 
 #[tokio::test]
 async fn node_rm_drains_first_unless_lost() {
     let fake = cluster().await;
-    let unasked = fake.run(&["node", "rm", "n3"]).await;
-    assert_eq!(unasked.exit, Some(12), "{unasked:?}");
-    assert!(unasked.stderr.contains("plan: -n3 → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"), "{unasked:?}");
+    let unconfirmed = fake.run(&["node", "rm", "n3"]).await;
+    assert_eq!(unconfirmed.exit, Some(12), "{unconfirmed:?}");
+    assert!(unconfirmed.stderr.contains("plan: -n3 → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"), "{unconfirmed:?}");
     fake.state().storage.jobs.clear();
     let removed = fake.run(&["node", "rm", "n3", "--yes"]).await;
     let output = "✓ removed n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s\n";
@@ -117,9 +117,9 @@ async fn node_add_waits_for_join_and_data() {
     let line = "plan: +n4 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 8 035\n";
     assert_eq!(dry.stdout, line, "{dry:?}");
     assert_eq!(fake.state().storage.planned[0].zone.as_deref(), Some("eu-2"));
-    let nobody = fake.run(&["node", "add", "10.0.0.16:7400", "--timeout", "1s"]).await;
-    assert_eq!(nobody.exit, Some(10), "{nobody:?}");
-    assert!(nobody.stderr.contains("hint: start it there: `vsd serve --join "), "{nobody:?}");
+    let timed_out = fake.run(&["node", "add", "10.0.0.16:7400", "--timeout", "1s"]).await;
+    assert_eq!(timed_out.exit, Some(10), "{timed_out:?}");
+    assert!(timed_out.stderr.contains("hint: start it there: `vsd serve --join "), "{timed_out:?}");
 
     fake.state().storage.plan.nodes = vec![planned(1, 0, 5), planned(2, 5, 0)];
     let job = v1::Job {
@@ -142,7 +142,7 @@ async fn node_add_waits_for_join_and_data() {
     let added = fake.run(&["node", "add", "127.0.0.1:2", "--zone", "us-1", "--weight", "2"]).await;
     assert_eq!(added.exit, Some(0), "{added:?}");
     assert!(added.stdout.starts_with("✓ added n2: 2 chunks (4.0 MiB) moved, "), "{added:?}");
-    assert!(!added.stdout.contains("failed reads"), "nobody counted them: {added:?}");
+    assert!(!added.stdout.contains("failed reads"), "reads were not counted: {added:?}");
     assert!(added.stderr.contains("plan: +n2 (150 virtual nodes, weight 1.0) → "), "{added:?}");
     let set = fake.state().nodes[1].clone();
     assert_eq!((set.zone.as_str(), set.weight_milli), ("us-1", 2_000));
@@ -168,8 +168,9 @@ n3    eu       1.0          –         –           5   10.0 MiB           –
 plan: n2: weight 1.0 (150 virtual nodes), drain n3 → 5 chunks, 10.0 MiB move; n1 3
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
-    let asked: Vec<_> = fake.state().storage.planned.iter().map(|change| (change.node, change.weight_milli)).collect();
-    assert_eq!(asked, [(0, None), (2, Some(500)), (3, None)]);
+    let requested: Vec<_> =
+        fake.state().storage.planned.iter().map(|change| (change.node, change.weight_milli)).collect();
+    assert_eq!(requested, [(0, None), (2, Some(500)), (3, None)]);
     assert_eq!(fake.run(&["layout", "plan", "--drain", "n3", "--rm", "n3"]).await.exit, Some(2));
 }
 
@@ -216,7 +217,7 @@ WHEN                  DESCRIPTION
     assert_eq!(fake.run(&["job", "cancel", "j7"]).await.exit, Some(0));
     let watched = fake.run(&["job", "watch", "j7"]).await;
     assert_eq!(watched.exit, Some(6), "{watched:?}");
-    assert_eq!(fake.run(&["job", "ls", "-q"]).await.stdout, "", "it is over");
+    assert_eq!(fake.run(&["job", "ls", "-q"]).await.stdout, "", "already finished");
     assert_eq!(fake.run(&["job", "retry", "j7", "-q"]).await.stdout, "j8\n");
     assert_eq!(fake.run(&["job", "watch", "j8"]).await.exit, Some(0));
 }

@@ -1,4 +1,4 @@
-//! Uploads against a fake daemon: what arrives, what is said of it, and how it goes on after an interruption.
+//! Uploads against a fake daemon: bytes received, output, and resuming after an interruption.
 
 use std::{path::PathBuf, process::Stdio, time::Duration};
 
@@ -8,7 +8,7 @@ use vs_core::{error::ErrorCode, hash::Hash};
 
 const MIB: usize = 1 << 20;
 
-/// Bytes that differ everywhere, so that none can be lost or doubled unseen.
+/// Non-repeating bytes, so that lost or duplicated ranges are detected.
 fn test_bytes(bytes: usize) -> Vec<u8> {
     (0..bytes.div_ceil(8) as u64)
         .flat_map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_le_bytes())
@@ -63,21 +63,21 @@ async fn upload_retries_after_disconnects() {
 
 #[tokio::test]
 async fn upload_follows_the_spool_node() {
-    let (asked, holder) = {
-        let asked = FakeDaemon::start().await;
-        let holder = asked.start_peer().await;
-        (asked, holder)
+    let (entry_node, holder) = {
+        let entry_node = FakeDaemon::start().await;
+        let holder = entry_node.start_peer().await;
+        (entry_node, holder)
     };
     let bytes = test_bytes(6 * MIB);
-    let path = file(&asked, "film.mp4", &bytes);
-    asked.state().spool_node = Some((2, holder.addr.clone()));
-    asked.state().break_after_bytes = vec![2 * MIB];
-    let output = asked.run(&["upload", "-q", path.to_str().unwrap()]).await;
+    let path = file(&entry_node, "film.mp4", &bytes);
+    entry_node.state().spool_node = Some((2, holder.addr.clone()));
+    entry_node.state().break_after_bytes = vec![2 * MIB];
+    let output = entry_node.run(&["upload", "-q", path.to_str().unwrap()]).await;
     assert_eq!((output.exit, output.stderr.as_str()), (Some(0), ""), "{output:?}");
-    let state = asked.state();
+    let state = entry_node.state();
     assert!(state.spools.values().all(|spool| spool.bytes == bytes));
     assert_eq!(state.appended_at, [holder.addr.clone(), holder.addr]);
-    // Beginning it again is a change of its own; the session is given back.
+    // The second begin is a separate write; the session is closed.
     assert_eq!((state.change_seqs.as_slice(), state.open_clients.len()), ([1, 2].as_slice(), 0));
 }
 
@@ -116,9 +116,9 @@ async fn interrupted_upload_prints_how_to_resume() {
     tokio::process::Command::new("kill").args(["-INT", &pid]).status().await.unwrap();
     let ended = tokio::time::timeout(Duration::from_secs(10), child.wait_with_output()).await.unwrap().unwrap();
     assert_eq!(ended.status.code(), Some(130));
-    let said = String::from_utf8(ended.stderr).unwrap();
-    assert!(said.contains(&format!("vsctl upload {path}")), "{said}");
-    // By its id too, from anywhere.
+    let error_output = String::from_utf8(ended.stderr).unwrap();
+    assert!(error_output.contains(&format!("vsctl upload {path}")), "{error_output}");
+    // Resuming by id works from anywhere.
     let id = fake.state().spools.keys().next().unwrap()[..8].to_owned();
     let sessions = fake.run(&["session", "ls", "--json"]).await.json();
     assert_eq!(sessions["items"][0]["state"], "receiving");
@@ -141,10 +141,10 @@ async fn rejected_files_fail_with_the_server_code() {
     assert_eq!((&object["status"], &object["code"]), (&"rejected".into(), &"VS-E0102".into()));
     let stopped = fake.run(&["upload", bad, good]).await;
     assert_eq!((stopped.exit, stopped.stdout.as_str()), (Some(1), ""), "{stopped:?}");
-    let partly = fake.run(&["upload", bad, good, "--continue-on-error", "-j", "2", "--json"]).await;
-    assert_eq!(partly.exit, Some(9), "{partly:?}");
-    assert_eq!(partly.json()["items"].as_array().unwrap().len(), 2);
-    assert!(partly.stderr.contains("1 of 2 files were uploaded"), "{partly:?}");
+    let partial = fake.run(&["upload", bad, good, "--continue-on-error", "-j", "2", "--json"]).await;
+    assert_eq!(partial.exit, Some(9), "{partial:?}");
+    assert_eq!(partial.json()["items"].as_array().unwrap().len(), 2);
+    assert!(partial.stderr.contains("1 of 2 files were uploaded"), "{partial:?}");
 }
 
 #[tokio::test]
@@ -164,7 +164,7 @@ async fn full_cluster_accepts_a_large_duplicate() {
     assert!(output.stderr.contains(r#""stage":"hashing""#) && !output.stderr.contains("sending"), "{output:?}");
     let refused = fake.run(&["upload", new]).await;
     assert!(refused.exit == Some(11) && refused.stderr.contains("[VS-E1101]"), "{refused:?}");
-    // What comes through a pipe is asked about once: it cannot be hashed before it is sent.
+    // Piped input is tried only once: it cannot be hashed in advance.
     let mut piped = fake.vsctl(&["upload", "-"]);
     piped.stdin(std::fs::File::open(known).unwrap());
     assert_eq!(run_command(piped).await.exit, Some(11));
@@ -225,9 +225,12 @@ async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     }
     std::fs::write(&path, test_bytes(2 * MIB + 1)).unwrap();
     let ended = child.wait_with_output().await.unwrap();
-    let said = String::from_utf8(ended.stderr).unwrap();
-    assert_eq!(ended.status.code(), Some(1), "{said}");
-    assert!(said.contains("changed while it was read") && said.contains("[VS-E0103]"), "{said}");
+    let error_output = String::from_utf8(ended.stderr).unwrap();
+    assert_eq!(ended.status.code(), Some(1), "{error_output}");
+    assert!(
+        error_output.contains("changed while it was read") && error_output.contains("[VS-E0103]"),
+        "{error_output}"
+    );
     let state = fake.state();
     assert_eq!(state.spools.values().next().unwrap().session.state(), vs_wire::v1::SessionState::Aborted);
 }
@@ -248,7 +251,7 @@ async fn a_dry_run_sends_nothing_and_a_fifo_is_not_opened() {
 }
 
 #[tokio::test]
-async fn progress_is_objects_where_asked() {
+async fn progress_is_json_on_request() {
     let fake = FakeDaemon::start().await;
     let path = file(&fake, "film.mp4", &test_bytes(2 * MIB));
     let output = run_command(fake.vsctl(&["upload", path.to_str().unwrap(), "--progress", "json", "-o", "name"])).await;

@@ -1,4 +1,4 @@
-//! The stores against openraft's own suite, and the whole against kill -9.
+//! Metadata tests and their shared helpers.
 
 pub(crate) mod cluster;
 pub(crate) mod incarnation;
@@ -52,7 +52,7 @@ pub(crate) async fn open(dir: &Path) -> Meta {
     reopen(options(dir)).await.expect("sound")
 }
 
-/// Opens the metadata, once an earlier opening in this process has let go of it.
+/// Reopens the metadata once the previous instance has released it.
 async fn reopen(options: MetaOptions) -> Result<Meta, OpenError> {
     loop {
         match Meta::open(options.clone()).await {
@@ -64,7 +64,7 @@ async fn reopen(options: MetaOptions) -> Result<Meta, OpenError> {
     }
 }
 
-/// Stops, and waits until no file is open any more.
+/// Shuts down, and waits until all files are closed.
 async fn close(meta: Meta) {
     let dir = meta.inner.log.path().parent().expect("in a folder").to_owned();
     meta.shutdown().await;
@@ -84,7 +84,7 @@ async fn snapshot(meta: &Meta) {
     let target = metrics.borrow().last_applied.map(|id| id.index);
     while metrics.borrow_and_update().snapshot.map(|id| id.index) < target {
         meta.inner.raft.trigger().snapshot().await.expect("running");
-        // one that was under way when this began may be older than what is asked for
+        // a snapshot already in progress may be older than the target
         let _ = tokio::time::timeout(Duration::from_secs(1), metrics.changed()).await;
     }
 }
@@ -105,7 +105,7 @@ pub(crate) fn upload_id(n: u64) -> UploadId {
     UploadId(Uuid::from_u64_pair(1, n))
 }
 
-/// A command whose effect can be looked for: upload `n` exists afterwards.
+/// A command that creates upload `n`.
 pub(crate) fn upload_begin(n: u64) -> Command {
     Command::UploadBegin(Box::new(UploadBegin {
         upload: upload_id(n),
@@ -123,7 +123,7 @@ pub(crate) fn upload_begin(n: u64) -> Command {
     }))
 }
 
-/// Another one, for the same upload.
+/// A second command for the same upload.
 fn received(n: u64) -> Command {
     Command::UploadReceived { upload: upload_id(n), ballot: Ballot(1), sha256: Hash::of(&n.to_le_bytes()), bytes: n }
 }

@@ -1,8 +1,8 @@
-//! The role as a client sees it: on a real directory, without a network.
+//! The chunk API on a real directory, without a network.
 
 pub(crate) mod dirs;
+pub(crate) mod gc;
 pub(crate) mod identities;
-pub(crate) mod sweep;
 
 use std::{os::unix::fs::FileExt, path::Path, sync::Arc};
 
@@ -35,9 +35,9 @@ fn config() -> EngineConfig {
 fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
     let dir = Directory::open(RealDisk::new(path, None), path, config, DirLimits::new(85)).expect("opens");
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
-    let figures = Arc::clone(&store);
+    let scraped = Arc::clone(&store);
     let ready = Arc::new(|| Err(vec!["still joining".to_owned()]));
-    let probes = Probes { ready, metrics: Arc::new(move || figures.metrics()) };
+    let probes = Probes { ready, metrics: Arc::new(move || scraped.metrics()) };
     (Arc::clone(&store), router(store, vs_core::id::NodeId(1), probes))
 }
 
@@ -104,7 +104,7 @@ async fn concurrent_puts_share_fsyncs() {
     let (store, _) = open(dir.path(), config());
     let put = |name: u8| {
         let (store, bytes) = (Arc::clone(&store), Bytes::from(vec![name; 100_000]));
-        let chunk = VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("named by its hash");
+        let chunk = VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("the hash matches");
         tokio::spawn(async move { store.put(AssetId(1), chunk).await })
     };
     let tasks: Vec<_> = (0..64).map(|name| put(name % 32)).collect();
@@ -113,7 +113,7 @@ async fn concurrent_puts_share_fsyncs() {
         let outcome = task.await.expect("no panic").expect("stored");
         created += usize::from(outcome == WriteOutcome::Created);
     }
-    assert!(created >= 32, "each name was new once, {created}");
+    assert!(created >= 32, "each chunk is created once, {created}");
     assert_eq!(store.stats()[0].1.chunks, 32);
     store.shutdown();
     assert_eq!(store.stats()[0].1.read_only_reason, Some(ReadOnlyReason::Stopped));
@@ -148,7 +148,7 @@ async fn bad_puts_are_refused_each_with_its_status() {
 }
 
 #[tokio::test]
-async fn a_full_disk_and_a_stopped_writer_are_told_apart() {
+async fn a_full_disk_and_a_stopped_writer_give_different_errors() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (store, router) = open(dir.path(), config());
     assert_eq!(put(&router, &uri(b"here"), "here").await, StatusCode::CREATED);
@@ -204,7 +204,7 @@ async fn a_damaged_copy_is_never_served_and_a_put_repairs_it() {
 }
 
 #[tokio::test]
-async fn probes_answer_and_figures_are_prometheus_text() {
+async fn probes_respond_and_metrics_are_prometheus_text() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (_store, router) = open(dir.path(), config());
     put(&router, &uri(b"x"), "x").await;
@@ -214,8 +214,8 @@ async fn probes_answer_and_figures_are_prometheus_text() {
         assert_eq!(get(&router, uri, &[]).await.status, status, "{uri}");
         assert_eq!(send(&router, Method::HEAD, uri, &[], "").await.status, status, "{uri}");
     }
-    let figures = get(&router, "/metrics", &[]).await;
-    let text = String::from_utf8(figures.body.to_vec()).expect("text");
+    let scraped = get(&router, "/metrics", &[]).await;
+    let text = String::from_utf8(scraped.body.to_vec()).expect("text");
     for line in [
         "vsd_chunks 1",
         "vsd_chunk_bytes 1",

@@ -1,5 +1,5 @@
-//! What the benches use of the daemon: one storage directory without a node for `benches/store`, and for `benches/cluster`
-//! commands that go to the leader as another node forwards them.
+//! Daemon internals for benchmarks: a standalone storage directory for `benches/store`, and a client that forwards
+//! commands to the leader for `benches/cluster`.
 
 use std::{io, path::Path, sync::Arc};
 

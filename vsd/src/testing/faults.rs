@@ -252,7 +252,7 @@ impl Fault for FaultService {
     }
 }
 
-/// The injector of a node that `vsd dev` started, which nobody off this machine can reach.
+/// The injector of a node that `vsd dev` started. Such a node is reachable only from this machine.
 pub(crate) fn fault_injector(config: &Config, supervisor: SocketAddr) -> Result<Arc<FaultInjector>, Failure> {
     if !config.node.listen.ip().is_loopback() || !supervisor.ip().is_loopback() {
         return Err(Failure::new(ErrorCode::Config, "fault injection works on loopback addresses only")

@@ -1,7 +1,7 @@
 //! A disk that a lab can make slow, full or unreadable. Only nodes of `vsd dev` have it.
 //!
-//! On a full disk no block is free: writes must fit into blocks that their file has, or that were freed since. So deletes
-//! still work in the space that was allocated for them, as on a real disk.
+//! On a full disk no block is free: writes must fit into blocks that their file has, or that were freed since. So
+//! deletes still work in the space that was allocated for them, as on a real disk.
 
 use std::{
     collections::HashMap,
@@ -200,7 +200,7 @@ mod tests {
         let bytes = bytes::Bytes::from(vec![nth; 100 << 10]);
         let hash = vs_core::hash::Hash::of(&bytes);
         let key = ChunkKey { hash, asset: AssetId(1) };
-        let chunk = VerifiedChunk::verify(bytes, hash).expect("named by its hash");
+        let chunk = VerifiedChunk::verify(bytes, hash).expect("the hash matches");
         (key, WriteOp::Put(Put { asset: AssetId(1), chunk }))
     }
 

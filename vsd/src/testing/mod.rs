@@ -1,4 +1,4 @@
-//! Tests the product: `vsd dev`, faults of network, disk and memory, and what benches measure.
+//! Test support: `vsd dev`, network, disk and memory faults, and benchmark hooks.
 
 pub(crate) mod bench;
 pub(crate) mod dev;

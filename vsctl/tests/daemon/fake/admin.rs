@@ -1,4 +1,4 @@
-//! Nodes, the metadata group, and what an operator asks of it.
+//! The fake's admin calls: nodes and the metadata group.
 
 use futures::StreamExt;
 use tonic::{Request, Response, Status};
@@ -10,11 +10,11 @@ use vs_wire::{
 
 use super::{Answer, FakeDaemon, FakeState, Flow, unused};
 
-/// A cluster of three that is well.
+/// A healthy three-node cluster.
 pub(super) fn three_nodes() -> FakeState {
     let node = |id: u64| v1::NodeInfo {
         id,
-        // Nobody answers there.
+        // Nothing listens on this address.
         addr: format!("127.0.0.1:{id}"),
         roles: vec!["metadata".to_owned(), "storage".to_owned()],
         zone: format!("eu-{id}"),
@@ -159,7 +159,7 @@ impl admin_server::Admin for FakeDaemon {
         Ok(Response::new(state.storage.plan.clone()))
     }
 
-    /// How it stands; whoever looks again finds it done.
+    /// Returns the current state; the next poll reports completion.
     async fn rebalance_status(&self, _: Request<v1::RebalanceStatusRequest>) -> Answer<v1::RebalanceStatusResponse> {
         let mut state = self.state();
         let before = state.storage.rebalance.clone();
@@ -308,12 +308,12 @@ impl admin_server::Admin for FakeDaemon {
 impl cluster_server::Cluster for FakeDaemon {
     type WatchStream = Flow<v1::ClusterState>;
 
-    /// A picture of this node's own: its address is that of the first member.
+    /// Streams the cluster status, with this node's address as the first member's.
     async fn watch(&self, _: Request<v1::ClusterWatchRequest>) -> Answer<Self::WatchStream> {
         let state = self.state();
-        let mut picture = state.cluster.clone();
-        picture.members[0].addr.clone_from(&self.addr);
-        let pictures = futures::stream::iter(vec![picture; state.watch_updates]).map(Ok);
-        Ok(Response::new(Box::pin(pictures)))
+        let mut view = state.cluster.clone();
+        view.members[0].addr.clone_from(&self.addr);
+        let views = futures::stream::iter(vec![view; state.watch_updates]).map(Ok);
+        Ok(Response::new(Box::pin(views)))
     }
 }

@@ -28,10 +28,10 @@ use crate::{
 fn chunk(name: u8) -> Put {
     let bytes = Bytes::from(vec![name; 10_000]);
     let hash = Hash::of(&bytes);
-    Put { asset: AssetId(1), chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash") }
+    Put { asset: AssetId(1), chunk: VerifiedChunk::verify(bytes, hash).expect("the hash matches") }
 }
 
-/// A node that stopped after a sync of its chunks had failed, and that told the cluster.
+/// A node that reported a failed chunk fsync to the cluster, then stopped.
 async fn after_a_failed_sync(root: &Path) {
     let cluster = ClusterId::from_random([7; 16]);
     let mut data = DataDir::open(root, InitMode::Bootstrap(cluster), "a:1").expect("bootstrapped");
@@ -74,7 +74,7 @@ async fn after_a_failed_sync(root: &Path) {
 
 fn fsck(root: &Path, deep: bool, fix: bool) -> Report {
     let place = NodeArgs { config: None, data_dir: Some(root.to_owned()) };
-    run_fsck(&FsckArgs { node: place, deep, fix, json: true }).expect("nobody else uses it")
+    run_fsck(&FsckArgs { node: place, deep, fix, json: true }).expect("the directory is not in use")
 }
 
 fn kinds(report: &Report, severity: Severity) -> Vec<&'static str> {
@@ -93,7 +93,7 @@ async fn a_directory_takes_writes_again_after_fsck_deep_fix() {
         let report = fsck(&root, deep, fix);
         assert_eq!(kinds(&report, Severity::Attention), ["failed_fsync", "withheld"], "{}", report.text());
         assert!(report.hints()[0].contains("vsd fsck --deep --fix"));
-        assert!(fs::read(&file).expect("there") == before && !chunks.join("fsck.toml").exists(), "left as it is");
+        assert!(fs::read(&file).expect("there") == before && !chunks.join("fsck.toml").exists(), "unchanged");
     }
     let report = fsck(&root, true, true);
     assert!(!report.needs_attention(), "{}", report.text());
@@ -101,7 +101,7 @@ async fn a_directory_takes_writes_again_after_fsck_deep_fix() {
 
     let cluster = ClusterId::from_random([7; 16]);
     let held = DirOwner { cluster, node: NodeId(1), known: &[] }.claim(&chunks, false).expect("its own");
-    assert!(held.fault_cleared, "what the next start tells the cluster");
+    assert!(held.fault_cleared, "reported at the next start");
     let config = storage::EngineConfig::new(DirId(1), [3; 32]);
     let (engine, recovery) = Engine::open(RealDisk::new(&chunks, None), config).expect("opens");
     assert!(recovery.findings.is_empty(), "{:?}", recovery.findings);

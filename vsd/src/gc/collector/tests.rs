@@ -20,7 +20,7 @@ use crate::{
 
 async fn put(store: &ChunkStore, asset: AssetId, bytes: &'static str) -> ChunkKey {
     let hash = Hash::of(bytes.as_bytes());
-    let chunk = VerifiedChunk::verify(Bytes::from_static(bytes.as_bytes()), hash).expect("named by its hash");
+    let chunk = VerifiedChunk::verify(Bytes::from_static(bytes.as_bytes()), hash).expect("the hash matches");
     store.put(asset, chunk).await.expect("stored");
     ChunkKey { hash, asset }
 }
@@ -41,15 +41,15 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
     propose_accepted(&meta, Command::SettingSet { name: SettingName::DropDelay, value: 1_000 }).await;
     let (aborted, open) = (begun(&meta, 1).await, begun(&meta, 2).await);
-    let goes = [put(&store, aborted, "a").await, put(&store, aborted, "b").await];
-    let stays = [put(&store, open, "a").await, put(&store, AssetId(1_000), "never allocated").await];
-    let sweeper = GarbageCollector::start(meta.clone(), Arc::clone(&store), NodeId(1));
+    let garbage = [put(&store, aborted, "a").await, put(&store, aborted, "b").await];
+    let live = [put(&store, open, "a").await, put(&store, AssetId(1_000), "never allocated").await];
+    let collector = GarbageCollector::start(meta.clone(), Arc::clone(&store), NodeId(1));
     propose_accepted(&meta, Command::UploadAbort { upload: upload_id(1) }).await;
-    while !sweeper.metrics().contains("vsd_sweep_dropped_total 2\n") {
+    while !collector.metrics().contains("vsd_sweep_dropped_total 2\n") {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    assert_eq!(goes.map(|key| store.known_status(&key)), [ReplicaState::Missing; 2]);
-    assert_eq!(stays.map(|key| store.known_status(&key)), [ReplicaState::Stored; 2]);
-    sweeper.stop();
+    assert_eq!(garbage.map(|key| store.known_status(&key)), [ReplicaState::Missing; 2]);
+    assert_eq!(live.map(|key| store.known_status(&key)), [ReplicaState::Stored; 2]);
+    collector.stop();
     meta.shutdown().await;
 }

@@ -1,4 +1,4 @@
-//! A caretaker with a real directory, its real writer and a real clock: what it comes to, never how long it takes.
+//! The maintenance worker on a real directory, writer and clock. Tests check results, never timing.
 
 use std::{
     fs::OpenOptions,
@@ -25,13 +25,13 @@ use crate::{
 };
 
 /// Longer than anything here takes.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const FAST: u64 = 1 << 30;
-/// A chunk of [`bytes`] takes a second.
+/// A scrub rate of about one chunk per second.
 const SLOW: u64 = 64 << 10;
 const CHUNK_BYTES: usize = 48 << 10;
 
-fn terms(scrub_bytes_per_s: u64) -> MaintenanceConfig {
+fn config_with_scrub_rate(scrub_bytes_per_s: u64) -> MaintenanceConfig {
     MaintenanceConfig {
         scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: scrub_bytes_per_s },
         compact: CompactionConfig { garbage_percent: 25 },
@@ -55,8 +55,8 @@ fn open_on(disk: RealDisk, path: &Path) -> Arc<[Directory<RealDisk>]> {
     [Directory::open(disk, path, config, DirLimits::new(99)).expect("opens")].into()
 }
 
-fn care(dirs: &Arc<[Directory<RealDisk>]>, terms: MaintenanceConfig) -> MaintenanceWorker {
-    MaintenanceWorker::start(Arc::clone(dirs), 0, terms).expect("a thread")
+fn start_worker(dirs: &Arc<[Directory<RealDisk>]>, config: MaintenanceConfig) -> MaintenanceWorker {
+    MaintenanceWorker::start(Arc::clone(dirs), 0, config).expect("a thread")
 }
 
 fn bytes(nth: usize, length: usize) -> Bytes {
@@ -70,7 +70,7 @@ fn put(dir: &Directory<RealDisk>, bytes: Bytes) -> (ChunkKey, WriteOutcome) {
     (key, outcome)
 }
 
-/// Many at once, so that they share their fsyncs.
+/// Puts concurrently, so that the writes share fsyncs.
 fn put_all(dir: &Directory<RealDisk>, which: std::ops::Range<usize>, length: usize) -> Vec<ChunkKey> {
     let chunks = which.map(|nth| {
         let bytes = bytes(nth, length);
@@ -88,28 +88,28 @@ fn delete_all<'a>(dir: &Directory<RealDisk>, keys: impl IntoIterator<Item = &'a 
     assert!(outcomes.into_iter().all(|outcome| matches!(outcome, Ok(WriteOutcome::Deleted))));
 }
 
-fn wait_until(what: &str, is_so: impl Fn() -> bool) {
+fn wait_until(what: &str, condition: impl Fn() -> bool) {
     let began = Instant::now();
-    while !is_so() {
-        assert!(began.elapsed() < PATIENCE, "waited in vain: {what}");
+    while !condition() {
+        assert!(began.elapsed() < TIMEOUT, "timed out waiting for {what}");
         thread::sleep(Duration::from_millis(5));
     }
 }
 
-fn last_pass(caretaker: &MaintenanceWorker, began_after_ms: u64) -> ScrubReport {
-    let ended = || caretaker.scrub_status().last.filter(|last| last.is_complete && last.began_at_ms >= began_after_ms);
+fn last_pass(worker: &MaintenanceWorker, began_after_ms: u64) -> ScrubReport {
+    let ended = || worker.scrub_status().last.filter(|last| last.is_complete && last.began_at_ms >= began_after_ms);
     wait_until("a pass to end", || ended().is_some());
-    ended().expect("just now")
+    ended().expect("a complete pass")
 }
 
-/// A pass that was begun on purpose, to its end.
-fn whole_pass(caretaker: &MaintenanceWorker) -> ScrubReport {
+/// Starts a scrub pass and waits for its report.
+fn full_pass(worker: &MaintenanceWorker) -> ScrubReport {
     let is_over = |status: ScrubStatus| status.last.is_some() && status.state != RunState::Running;
-    wait_until("the pass before", || is_over(caretaker.scrub_status()));
+    wait_until("the previous pass", || is_over(worker.scrub_status()));
     thread::sleep(Duration::from_millis(2));
     let now = wall_ms();
-    assert!(caretaker.control_scrub(MaintenanceAction::Start));
-    last_pass(caretaker, now)
+    assert!(worker.control_scrub(MaintenanceAction::Start));
+    last_pass(worker, now)
 }
 
 fn flip(path: &Path, dir: &Directory<RealDisk>, key: &ChunkKey) {
@@ -126,27 +126,23 @@ fn scrub_remembers_damage_until_a_put_repairs_it() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let dirs = open(scratch.path());
     let keys = put_all(&dirs[0], 0..40, CHUNK_BYTES);
-    let caretaker = care(&dirs, terms(FAST));
-    let pass = whole_pass(&caretaker);
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let pass = full_pass(&worker);
     assert_eq!((pass.chunks, pass.bytes, pass.damaged), (40, 40 * CHUNK_BYTES as u64, 0));
     flip(scratch.path(), &dirs[0], &keys[7]);
-    assert_eq!(whole_pass(&caretaker).damaged, 1);
-    assert_eq!(whole_pass(&caretaker).damaged, 1);
+    assert_eq!(full_pass(&worker).damaged, 1);
+    assert_eq!(full_pass(&worker).damaged, 1);
     assert_eq!(dirs[0].reader().damaged(None, 10), [keys[7]]);
-    assert_eq!(
-        (caretaker.counts().scrub_passes, caretaker.counts().scrub_damaged),
-        (4, 2),
-        "with the one that was due"
-    );
-    drop((caretaker, dirs));
+    assert_eq!((worker.counts().scrub_passes, worker.counts().scrub_damaged), (4, 2), "including the scheduled pass");
+    drop((worker, dirs));
 
     let dirs = open(scratch.path());
-    let caretaker = care(&dirs, terms(FAST));
-    wait_until("known damage to be known again", || dirs[0].reader().damaged(None, 10) == [keys[7]]);
-    let status = caretaker.scrub_status();
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    wait_until("known damage to be reloaded", || dirs[0].reader().damaged(None, 10) == [keys[7]]);
+    let status = worker.scrub_status();
     assert_eq!((status.state, status.damaged), (RunState::Idle, 1), "no pass is due");
     assert_eq!(put(&dirs[0], bytes(7, CHUNK_BYTES)).1, WriteOutcome::Created);
-    assert_eq!((whole_pass(&caretaker).damaged, caretaker.scrub_status().damaged), (0, 0));
+    assert_eq!((full_pass(&worker).damaged, worker.scrub_status().damaged), (0, 0));
 }
 
 #[derive(Debug, Default)]
@@ -163,16 +159,16 @@ fn unreadable_chunks_recover_with_the_disk_but_corrupt_ones_stay_damaged() {
     let (scratch, disk) = (tempfile::tempdir().expect("a scratch directory"), Arc::new(Unreadable::default()));
     let dirs = open_on(open_faulty(scratch.path(), None, disk.clone()), scratch.path());
     let keys = put_all(&dirs[0], 0..10, CHUNK_BYTES);
-    let caretaker = care(&dirs, terms(FAST));
-    assert!(whole_pass(&caretaker).is_complete, "none is due");
-    let passes = caretaker.counts().scrub_passes;
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    assert!(full_pass(&worker).is_complete, "no pass is due");
+    let passes = worker.counts().scrub_passes;
     flip(scratch.path(), &dirs[0], &keys[3]);
     disk.0.store(true, Relaxed);
     assert!(keys.iter().all(|key| dirs[0].reader().get(key).is_err()));
-    assert_eq!(caretaker.scrub_status().damaged, 10);
+    assert_eq!(worker.scrub_status().damaged, 10);
     disk.0.store(false, Relaxed);
-    wait_until("all but one to be good again", || dirs[0].reader().damaged(None, 10) == [keys[3]]);
-    assert_eq!(caretaker.counts().scrub_passes, passes, "without a scrub");
+    wait_until("all but one chunk to recover", || dirs[0].reader().damaged(None, 10) == [keys[3]]);
+    assert_eq!(worker.counts().scrub_passes, passes, "without a scrub");
 }
 
 #[test]
@@ -180,35 +176,35 @@ fn a_paused_scrub_resumes_after_a_restart() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let dirs = open(scratch.path());
     put_all(&dirs[0], 0..400, CHUNK_BYTES);
-    let caretaker = care(&dirs, terms(SLOW));
-    let done = |caretaker: &MaintenanceWorker| caretaker.scrub_status().pass.map_or(0, |pass| pass.chunks);
-    wait_until("some chunks", || done(&caretaker) >= 10);
-    assert!(caretaker.control_scrub(MaintenanceAction::Pause) && !caretaker.control_scrub(MaintenanceAction::Pause));
-    let (status, paused_at) = (caretaker.scrub_status(), done(&caretaker));
+    let worker = start_worker(&dirs, config_with_scrub_rate(SLOW));
+    let done = |worker: &MaintenanceWorker| worker.scrub_status().pass.map_or(0, |pass| pass.chunks);
+    wait_until("some chunks", || done(&worker) >= 10);
+    assert!(worker.control_scrub(MaintenanceAction::Pause) && !worker.control_scrub(MaintenanceAction::Pause));
+    let (status, paused_at) = (worker.scrub_status(), done(&worker));
     assert!(status.state == RunState::Paused && status.eta.is_none() && status.next_in.is_none(), "{status:?}");
     assert!(paused_at < 400 && status.chunks_total == 400, "{status:?}");
-    drop((caretaker, dirs));
+    drop((worker, dirs));
 
     let dirs = open(scratch.path());
-    let caretaker = care(&dirs, terms(SLOW));
-    let status = caretaker.scrub_status();
-    let stood = done(&caretaker);
-    // the chunk in hand when it was paused may have been counted
-    assert!(status.state == RunState::Paused && (paused_at..=paused_at + 1).contains(&stood), "{status:?}");
+    let worker = start_worker(&dirs, config_with_scrub_rate(SLOW));
+    let status = worker.scrub_status();
+    let restored = done(&worker);
+    // the chunk in flight at the pause may have been counted
+    assert!(status.state == RunState::Paused && (paused_at..=paused_at + 1).contains(&restored), "{status:?}");
     let began = status.pass.map(|pass| pass.began_at_ms);
-    assert!(caretaker.control_scrub(MaintenanceAction::Resume));
-    wait_until("it to go on", || done(&caretaker) > stood);
-    assert_eq!(caretaker.scrub_status().pass.map(|pass| pass.began_at_ms), began, "the same pass");
-    assert!(caretaker.control_scrub(MaintenanceAction::Stop));
-    let status = caretaker.scrub_status();
+    assert!(worker.control_scrub(MaintenanceAction::Resume));
+    wait_until("the scrub to resume", || done(&worker) > restored);
+    assert_eq!(worker.scrub_status().pass.map(|pass| pass.began_at_ms), began, "the same pass");
+    assert!(worker.control_scrub(MaintenanceAction::Stop));
+    let status = worker.scrub_status();
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
     assert_eq!(status.last.map(|last| last.is_complete), Some(false));
-    drop((caretaker, dirs));
+    drop((worker, dirs));
 
     std::fs::write(scratch.path().join(STATE_FILE), "care = \"\u{0}").expect("written");
     let dirs = open(scratch.path());
-    let caretaker = care(&dirs, terms(FAST));
-    assert_eq!(last_pass(&caretaker, 0).chunks, 400, "anew");
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    assert_eq!(last_pass(&worker, 0).chunks, 400, "a corrupt state file restarts the scrub");
 }
 
 #[test]
@@ -218,23 +214,23 @@ fn automatic_compaction_keeps_live_chunks() {
     let (small, count) = (3_000, 1_200);
     let keys = put_all(&dirs[0], 0..count, small);
     delete_all(&dirs[0], keys.iter().enumerate().filter(|(nth, _)| nth % 4 != 0).map(|(_, key)| key));
-    let taken = || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
-    let before = taken();
-    let caretaker = care(&dirs, terms(FAST));
-    // PUTs go on meanwhile
+    let allocated = || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
+    let before = allocated();
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    // concurrent PUTs
     let more: Vec<_> = (count..count + 50).map(|nth| put(&dirs[0], bytes(nth, small)).0).collect();
-    wait_until("a run to end", || caretaker.compaction_status().last.is_some_and(|last| last.is_complete));
-    let status = caretaker.compaction_status();
+    wait_until("a run to end", || worker.compaction_status().last.is_some_and(|last| last.is_complete));
+    let status = worker.compaction_status();
     let last = status.last.expect("a run");
     assert!(last.superblocks > 0 && last.moved_bytes > 0 && last.freed_bytes > 0, "{last:?}");
     assert!((status.state, status.blocked_by, status.superblock) == (RunState::Idle, None, None));
-    assert!(taken() < before, "{before} bytes before, {} now", taken());
+    assert!(allocated() < before, "{before} bytes before, {} now", allocated());
     let kept = keys.iter().enumerate().filter(|(nth, _)| nth % 4 == 0).map(|(_, key)| key).chain(&more);
     for key in kept {
-        dirs[0].reader().check(key).expect("it is there and intact");
+        dirs[0].reader().check(key).expect("the live chunk is intact");
     }
     assert_eq!(dirs[0].reader().stats().chunks, 300 + 50);
-    drop((caretaker, dirs));
+    drop((worker, dirs));
     assert_eq!(open(scratch.path())[0].reader().stats().chunks, 300 + 50, "and after a restart");
 }
 
@@ -244,22 +240,22 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
     let dirs = open(scratch.path());
     let keys = put_all(&dirs[0], 0..400, 3_000);
     let number = dirs[0].reader().locate(&keys[0]).expect("stored").superblock;
-    let (in_it, kept): (Vec<_>, Vec<_>) = keys
+    let (garbage, kept): (Vec<_>, Vec<_>) = keys
         .iter()
         .enumerate()
         .partition(|(nth, key)| *nth != 5 && dirs[0].reader().locate(key).is_some_and(|at| at.superblock == number));
     assert!(!kept.is_empty());
     flip(scratch.path(), &dirs[0], &keys[5]);
-    delete_all(&dirs[0], in_it.into_iter().map(|(_, key)| key));
-    let caretaker = care(&dirs, terms(FAST));
-    let is_there = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
-    wait_until("it to be given up", || caretaker.compaction_status().blocked_superblocks == [(number, 1)]);
-    assert!(is_there() && dirs[0].reader().damaged(None, 10) == [keys[5]]);
-    assert!(caretaker.plan_compaction(None).expect("a plan").iter().all(|planned| planned.superblock != number));
+    delete_all(&dirs[0], garbage.into_iter().map(|(_, key)| key));
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    let exists = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
+    wait_until("the superblock to be blocked", || worker.compaction_status().blocked_superblocks == [(number, 1)]);
+    assert!(exists() && dirs[0].reader().damaged(None, 10) == [keys[5]]);
+    assert!(worker.plan_compaction(None).expect("a plan").iter().all(|planned| planned.superblock != number));
     assert_eq!(put(&dirs[0], bytes(5, 3_000)).1, WriteOutcome::Created);
-    assert!(caretaker.plan_compaction(None).expect("a plan").iter().any(|planned| planned.superblock == number));
-    assert!(caretaker.control_compaction(MaintenanceAction::Start, None));
-    wait_until("it to go", || !is_there());
+    assert!(worker.plan_compaction(None).expect("a plan").iter().any(|planned| planned.superblock == number));
+    assert!(worker.control_compaction(MaintenanceAction::Start, None));
+    wait_until("the superblock to be removed", || !exists());
     dirs[0].reader().check(&keys[5]).expect("intact");
 }
 
@@ -267,21 +263,21 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
 fn stopped_and_paused_compaction_does_nothing() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let dirs = open(scratch.path());
-    let caretaker = care(&dirs, terms(FAST));
-    assert!(caretaker.control_compaction(MaintenanceAction::Pause, None));
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    assert!(worker.control_compaction(MaintenanceAction::Pause, None));
     let keys = put_all(&dirs[0], 0..800, 3_000);
     delete_all(&dirs[0], &keys[..600]);
-    let planned = caretaker.plan_compaction(None).expect("a plan");
+    let planned = worker.plan_compaction(None).expect("a plan");
     assert!(!planned.is_empty() && planned.iter().all(|planned| planned.free_bytes > 0), "{planned:?}");
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
-    drop(caretaker);
-    let caretaker = care(&dirs, terms(FAST));
-    assert_eq!(caretaker.compaction_status().state, RunState::Paused);
-    assert!(caretaker.control_compaction(MaintenanceAction::Stop, None));
-    let status = caretaker.compaction_status();
+    drop(worker);
+    let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
+    assert_eq!(worker.compaction_status().state, RunState::Paused);
+    assert!(worker.control_compaction(MaintenanceAction::Stop, None));
+    let status = worker.compaction_status();
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
-    assert!(caretaker.control_compaction(MaintenanceAction::Start, Some(5)));
-    wait_until("a run to end", || caretaker.compaction_status().last.is_some_and(|last| last.is_complete));
+    assert!(worker.control_compaction(MaintenanceAction::Start, Some(5)));
+    wait_until("a run to end", || worker.compaction_status().last.is_some_and(|last| last.is_complete));
     assert!(dirs[0].reader().stats().retired_superblocks > 0);
 }

@@ -14,7 +14,7 @@ pub(crate) struct Member {
     pub(crate) dir: tempfile::TempDir,
     pub(crate) node: NodeId,
     pub(crate) addr: String,
-    /// What the cluster said when it took the node.
+    /// From the join response.
     pub(crate) incarnation: u64,
     seeds: Vec<(NodeId, String)>,
     running: Option<(Meta, JoinHandle<()>)>,
@@ -22,10 +22,10 @@ pub(crate) struct Member {
 
 impl Member {
     pub(crate) fn meta(&self) -> &Meta {
-        &self.running.as_ref().expect("it runs").0
+        &self.running.as_ref().expect("the node is running").0
     }
 
-    /// The first of a cluster.
+    /// Bootstraps a cluster.
     pub(crate) async fn first() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let addr = listener.local_addr().expect("bound").to_string();
@@ -40,7 +40,7 @@ impl Member {
         Self { dir, node: NodeId(1), addr, incarnation: 0, seeds: Vec::new(), running: Some((meta, served)) }
     }
 
-    /// One more.
+    /// Joins a new node.
     pub(crate) async fn join(first: &Self) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let addr = listener.local_addr().expect("bound").to_string();
@@ -52,10 +52,10 @@ impl Member {
             version: "0.1.0".to_owned(),
             ..JoinRequest::default()
         };
-        let asked = call_addr(&first.addr, None, Duration::from_secs(10), request, |mut to, request| async move {
+        let join_call = call_addr(&first.addr, None, Duration::from_secs(10), request, |mut to, request| async move {
             to.join(request).await
         });
-        let answer = asked.await.expect("admitted");
+        let answer = join_call.await.expect("admitted");
         let seeds = answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
         let dir = tempfile::tempdir().expect("a folder");
         let mut member = Self { dir, node: NodeId(answer.node), addr, incarnation: 0, seeds, running: None };
@@ -78,7 +78,7 @@ impl Member {
     }
 
     pub(crate) async fn stop(&mut self) {
-        let (meta, served) = self.running.take().expect("it runs");
+        let (meta, served) = self.running.take().expect("the node is running");
         served.abort();
         close(meta).await;
     }
@@ -98,7 +98,7 @@ fn serve(listener: TcpListener, meta: &Meta) -> JoinHandle<()> {
     })
 }
 
-/// A cluster of three that all vote.
+/// Starts a cluster of three voters.
 pub(crate) async fn start_three() -> Vec<Member> {
     let first = Member::first().await;
     let mut members = vec![first];
@@ -121,7 +121,7 @@ pub(crate) async fn wait_until(what: &str, mut so: impl FnMut() -> bool) {
     waited.await.unwrap_or_else(|_| panic!("not within 30 s: {what}"));
 }
 
-/// Proposes at a node until it is answered, as a client would.
+/// Retries a proposal until it is answered, as a client would.
 pub(crate) async fn propose_with_retry(meta: &Meta, command: Command) -> Response {
     let started = tokio::time::Instant::now();
     loop {
@@ -132,12 +132,12 @@ pub(crate) async fn propose_with_retry(meta: &Meta, command: Command) -> Respons
     }
 }
 
-/// All replicas are the same, as far as the digests of their whole states tell.
+/// Asserts that all replicas have the same state digest.
 pub(crate) async fn assert_replicas_equal(members: &[Member]) {
     let index = members[0].meta().append_mark().await.expect("marked");
     let mut digests = Vec::new();
     for member in members {
-        digests.push(members[0].meta().digest_of(member.node, index).await.expect("told"));
+        digests.push(members[0].meta().digest_of(member.node, index).await.expect("a digest"));
     }
     assert!(digests.windows(2).all(|pair| pair[0] == pair[1]), "{digests:?}");
 }
@@ -175,13 +175,13 @@ async fn any_node_serves_reads_and_writes() {
 async fn leadership_transfer_needs_no_election_timeout() {
     let members = start_three().await;
     for to in [2, 3, 1] {
-        let (_, heir) = members[0].meta().transfer_leadership(Some(NodeId(to))).await.expect("handed over");
-        assert_eq!(heir, NodeId(to));
+        let (_, new_leader) = members[0].meta().transfer_leadership(Some(NodeId(to))).await.expect("transferred");
+        assert_eq!(new_leader, NodeId(to));
         propose_accepted(members[0].meta(), upload_begin(to)).await;
         assert_eq!(metrics(members[0].meta()).current_leader, Some(to));
     }
-    let nobody = members[1].meta().transfer_leadership(Some(NodeId(9))).await;
-    assert!(matches!(nobody, Err(MetaError::NoTransferTarget { .. })), "{nobody:?}");
+    let no_target = members[1].meta().transfer_leadership(Some(NodeId(9))).await;
+    assert!(matches!(no_target, Err(MetaError::NoTransferTarget { .. })), "{no_target:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

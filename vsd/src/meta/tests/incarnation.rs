@@ -1,4 +1,4 @@
-//! A new incarnation: begun on one machine, killed at every step of it, joined by nodes of the one before; and out of a
+//! Forcing a new cluster incarnation: crashes at every step, rejoining of old nodes, and restoring from a
 //! saved snapshot.
 
 use std::fs;
@@ -47,7 +47,7 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
     for n in 0..120 {
         propose_with_retry(members[0].meta(), upload_begin(n)).await;
     }
-    wait_until("all have all", || members.iter().all(|member| has(member.meta(), 0..120))).await;
+    wait_until("all nodes have caught up", || members.iter().all(|member| has(member.meta(), 0..120))).await;
     for member in &mut members {
         member.stop().await;
     }
@@ -68,7 +68,7 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
                 }
             }
         }
-        // whoever starts it now finds the old state, which does not decide alone, or the new one
+        // a restart finds either the old state, which has no quorum, or the new one
         let found = read_incarnation(&dir).expect("there is a state");
         assert_eq!(found, u64::from(steps == 3), "after {steps} steps");
         if found == 0 {
@@ -76,13 +76,13 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
             assert!(old.incarnation() == 0 && old.propose(upload_begin(1_000)).await.is_err());
             close(old).await;
             assert_eq!(summarize_offline(&dir, node).expect("sound").voters, before.voters);
-            assert_eq!(force_new_cluster(&dir, node, 1).expect("done again"), 1);
+            assert_eq!(force_new_cluster(&dir, node, 1).expect("repeatable"), 1);
         }
         let new = open_existing(&dir, node).await;
         assert_eq!(new.incarnation(), 1);
         assert!(has(&new, 0..120), "after {steps} steps");
         propose_accepted(&new, upload_begin(200)).await;
-        let state = new.read().await.expect("it leads");
+        let state = new.read().await.expect("the node leads");
         let given = state.view().upload(upload_id(200)).expect("readable").expect("there");
         assert!(given.asset.0 >= FIRST_ID, "{:?}", given.asset);
         assert!(purged(&new) > Some(before.last), "no entry of the old incarnation is left");
@@ -94,7 +94,7 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
     }
 }
 
-async fn ask_to_come_back(to: &Member, node: NodeId, key: u128) -> Result<JoinResponse, PeerError> {
+async fn request_rejoin(to: &Member, node: NodeId, key: u128) -> Result<JoinResponse, PeerError> {
     let cluster_id = to.meta().inner.peers.me().cluster.to_string();
     let key = Uuid::from_u128(key).to_string();
     let request = JoinRequest { cluster_id, node: node.0, incarnation: 0, key, ..JoinRequest::default() };
@@ -108,7 +108,7 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
     for n in 0..60 {
         propose_with_retry(members[0].meta(), upload_begin(n)).await;
     }
-    wait_until("all have all", || members.iter().all(|member| has(member.meta(), 0..60))).await;
+    wait_until("all nodes have caught up", || members.iter().all(|member| has(member.meta(), 0..60))).await;
     for member in &mut members {
         member.stop().await;
     }
@@ -117,31 +117,31 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
     survivor.start().await;
     propose_with_retry(survivor.meta(), upload_begin(100)).await;
 
-    // one that nobody told is refused, and knows why
+    // a node of the old incarnation is refused, and learns of the new one
     second.start().await;
-    let left_behind =
+    let sees_new_incarnation =
         |second: &Member| second.meta().inner.peers.newer_incarnation().map(|newer| newer.incarnation) == Some(1);
-    wait_until("the old node learns of it", || left_behind(second)).await;
+    wait_until("the old node sees the new incarnation", || sees_new_incarnation(second)).await;
     assert!(second.meta().propose(upload_begin(1_000)).await.is_err());
     second.stop().await;
 
-    // one that sets its log aside comes back under its id
-    let mut answer = ask_to_come_back(survivor, first.node, 1).await.expect("taken back");
+    // a node that discards its log rejoins under its old id
+    let mut answer = request_rejoin(survivor, first.node, 1).await.expect("rejoined");
     assert_eq!((answer.node, answer.incarnation), (first.node.0, 1));
-    answer = ask_to_come_back(survivor, first.node, 1).await.expect("the answer was lost");
+    answer = request_rejoin(survivor, first.node, 1).await.expect("a retry succeeds");
     first.dir = tempfile::tempdir().expect("an empty folder");
     first.incarnation = answer.incarnation;
     first.start().await;
-    wait_until("it has all", || has(first.meta(), 0..60) && has(first.meta(), 100..101)).await;
+    wait_until("the node has caught up", || has(first.meta(), 0..60) && has(first.meta(), 100..101)).await;
     assert_eq!(first.meta().incarnation(), 1);
 
-    // and then an old copy of it does not, nor one of the survivor, nor one of whom nothing is known
+    // refused: a stale copy of that node, a copy of the survivor, and an unknown node
     for (node, why) in [(first.node, "already"), (survivor.node, "already"), (NodeId(99), "does not know")] {
-        let refused = ask_to_come_back(survivor, node, 2).await;
+        let refused = request_rejoin(survivor, node, 2).await;
         assert!(matches!(&refused, Err(PeerError::Refused(failure)) if failure.what.contains(why)), "{refused:?}");
     }
     second.dir = tempfile::tempdir().expect("an empty folder");
-    second.incarnation = ask_to_come_back(survivor, second.node, 3).await.expect("taken back").incarnation;
+    second.incarnation = request_rejoin(survivor, second.node, 3).await.expect("rejoined").incarnation;
     second.start().await;
     wait_until("three nodes vote again", || {
         metrics(survivor.meta()).membership_config.membership().voter_ids().count() == 3
@@ -173,7 +173,7 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
             copy(&dir.path().join("state"), &earlier.path().join("state"));
         }
     }
-    // a power cut took what the state was not flushed with
+    // a power loss dropped the unflushed state
     fs::remove_dir_all(dir.path().join("state")).expect("removed");
     copy(&earlier.path().join("state"), &dir.path().join("state"));
     let before = summarize_offline(dir.path(), NodeId(1)).expect("sound");
@@ -193,7 +193,7 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
         let meta = open_existing(&target, loaded.node).await;
         assert_eq!(meta.incarnation(), 1);
         assert!(has(&meta, 0..30));
-        let state = meta.read().await.expect("it leads alone");
+        let state = meta.read().await.expect("the node leads alone");
         let old = state.view().node(NodeId(1)).expect("readable").expect("the old node is still listed");
         assert!(!old.removed);
         assert_eq!(state.view().node(loaded.node).expect("readable").map(|node| node.spec), Some(spec()));
@@ -227,6 +227,6 @@ async fn a_damaged_snapshot_is_not_loaded() {
         assert!(verify_snapshot(&opened()).is_err(), "{number}");
         let target = dir.path().join(format!("loaded-{number}"));
         assert!(load_snapshot(&opened(), &target, &spec(), 6).is_err(), "{number}");
-        assert_eq!(read_incarnation(&target), None, "there is nothing that could be started");
+        assert_eq!(read_incarnation(&target), None, "no usable state is left");
     }
 }

@@ -1,11 +1,11 @@
-//! A follower that is sent a snapshot, and dies at every step of taking it in.
+//! A follower crashes at every step of a snapshot install.
 
 use super::{
     cluster::{Member, assert_replicas_equal, propose_with_retry, start_three, wait_until},
     *,
 };
 
-/// Lets the cluster go on without a node for so long that the log it lacks is purged everywhere.
+/// Writes while a node is down, until all other nodes have purged the entries it needs.
 async fn purge_log_without(members: &mut [Member], late: usize, from: u64) {
     members[late].stop().await;
     let other = (late + 1) % members.len();
@@ -17,7 +17,7 @@ async fn purge_log_without(members: &mut [Member], late: usize, from: u64) {
             snapshot(member.meta()).await;
         }
     }
-    let leader = metrics(members[other].meta()).current_leader.expect("somebody leads");
+    let leader = metrics(members[other].meta()).current_leader.expect("a leader");
     let leader = members.iter().find(|member| member.node.0 == leader).expect("a member");
     let end = applied(leader.meta());
     wait_until("the log is purged", || purged(leader.meta()) > Some(end - 60)).await;
@@ -34,7 +34,8 @@ async fn snapshot_install_survives_a_crash_at_any_step() {
         members[late].start().await;
         members[late].meta().inner.state.crash_at(step);
         if step < 6 {
-            wait_until("it dies while it installs", || members[late].meta().fatal_error().is_some()).await;
+            wait_until("the follower crashes during the install", || members[late].meta().fatal_error().is_some())
+                .await;
             members[late].stop().await;
             members[late].start().await;
         }
@@ -42,9 +43,9 @@ async fn snapshot_install_survives_a_crash_at_any_step() {
             let state = member.meta().stale().state;
             (from..from + 120).all(|n| state.view().upload(upload_id(n)).expect("readable").is_some())
         };
-        wait_until("it has caught up", || has_all(&members[late])).await;
+        wait_until("the follower has caught up", || has_all(&members[late])).await;
         let installed = members[late].meta().inner.state.installed().map(|id| id.index);
-        assert!(installed > before, "step {step}: it came by a snapshot: {installed:?}");
+        assert!(installed > before, "step {step}: caught up by snapshot: {installed:?}");
         before = installed;
         assert_replicas_equal(&members).await;
     }

@@ -1,5 +1,5 @@
-//! kill -9 at random moments: a child process proposes, says what was acknowledged, and is killed; everything it said
-//! is there.
+//! A child process proposes commands, prints the acknowledged ones, and gets SIGKILL at a random moment.
+//! Every acknowledged command must survive.
 
 use std::{
     io::{BufRead, BufReader},
@@ -8,7 +8,7 @@ use std::{
 
 use super::*;
 
-/// Names the folder to the child. In the test run itself it is not set.
+/// Environment variable with the data directory. Set only in the child.
 const FOLDER: &str = "VSD_META_KILL_TEST";
 const CHILD: &str = "meta::tests::kill::kill_test_child";
 const KILLS: u64 = 8;
@@ -46,7 +46,7 @@ fn kill_test_child() {
     });
 }
 
-/// Lets the child run until it has acknowledged `upto` commands, kills it, and answers what it acknowledged.
+/// Kills the child after `upto` acknowledgements. Returns all acknowledged uploads.
 fn run_and_kill(dir: &Path, upto: usize) -> Vec<u64> {
     let mut child = Process::new(std::env::current_exe().expect("this test"))
         .args([CHILD, "--exact", "--nocapture", "--test-threads=1"])
@@ -57,15 +57,15 @@ fn run_and_kill(dir: &Path, upto: usize) -> Vec<u64> {
         .expect("started");
     let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
     let acknowledged = lines.map_while(Result::ok).filter_map(|line| line.split_once("acknowledged ")?.1.parse().ok());
-    let mut said: Vec<u64> = Vec::new();
-    let mut acknowledged = acknowledged.inspect(|n| said.push(*n));
+    let mut printed: Vec<u64> = Vec::new();
+    let mut acknowledged = acknowledged.inspect(|n| printed.push(*n));
     let reached = acknowledged.by_ref().take(upto).count();
     // SIGKILL; what is still in the pipe was acknowledged too
     child.kill().expect("killed");
     acknowledged.for_each(drop);
     child.wait().expect("reaped");
     assert_eq!(reached, upto, "the child works");
-    said
+    printed
 }
 
 #[tokio::test]
@@ -84,7 +84,7 @@ async fn acknowledged_writes_survive_kill_9() {
         assert!(state.view().upload(upload_id(*n)).expect("readable").is_some(), "upload {n} was acknowledged");
     }
     let now = metrics(&meta);
-    assert!(purged(&meta) > Some(0) && now.snapshot.is_some(), "snapshots and purges took part: {now:?}");
+    assert!(purged(&meta) > Some(0) && now.snapshot.is_some(), "snapshots and purges happened: {now:?}");
     drop(state);
     close(meta).await;
 }
@@ -93,7 +93,7 @@ async fn acknowledged_writes_survive_kill_9() {
 async fn acknowledged_writes_survive_a_purge_and_kill_9() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut acknowledged = Vec::new();
-    // a slow disk may be killed before it has come to the purge
+    // on a slow disk the child may be killed before the purge
     let meta = loop {
         let folder = dir.path().to_owned();
         acknowledged.extend(tokio::task::spawn_blocking(move || run_and_kill(&folder, 300)).await.expect("no panic"));

@@ -1,4 +1,4 @@
-//! What is acknowledged is there after a restart, whatever was snapshotted and purged in between.
+//! Acknowledged writes survive restarts, snapshots and log purges.
 
 use openraft::ServerState;
 
@@ -67,7 +67,7 @@ async fn cluster_time_continues_after_a_restart() {
     while now(&meta) < 1_500 {
         applied.changed().await.expect("open");
     }
-    assert!(started.elapsed() >= Duration::from_millis(1_400), "it is not faster than time");
+    assert!(started.elapsed() >= Duration::from_millis(1_400), "cluster time does not outrun real time");
     let before = now(&meta);
     close(meta).await;
     let meta = open(dir.path()).await;
@@ -76,7 +76,7 @@ async fn cluster_time_continues_after_a_restart() {
     while now(&meta) <= before && started.elapsed() < Duration::from_secs(10) {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    assert!(started.elapsed() < Duration::from_secs(5), "it goes on at once, also in the same term");
+    assert!(started.elapsed() < Duration::from_secs(5), "resumes at once, even in the same term");
     close(meta).await;
 }
 
@@ -109,7 +109,7 @@ async fn close_after(meta: Meta, state: StateRead) {
 }
 
 #[tokio::test]
-async fn too_long_commands_and_those_after_shutdown_are_refused() {
+async fn oversized_and_post_shutdown_commands_are_refused() {
     let dir = tempfile::tempdir().expect("a folder");
     let meta = open(dir.path()).await;
     let long = Command::UploadFail {
@@ -133,7 +133,7 @@ async fn after_a_failed_sync_nothing_more_is_acknowledged() {
     meta.inner.log.poison();
     assert!(matches!(meta.propose(upload_begin(2)).await, Err(MetaError::Stopped(_))));
     assert!(meta.fatal_error().is_some());
-    assert!(meta.stale().state.view().upload(upload_id(1)).expect("readable").is_some(), "it can still be read");
+    assert!(meta.stale().state.view().upload(upload_id(1)).expect("readable").is_some(), "reads still work");
     close(meta).await;
     let meta = open(dir.path()).await;
     assert!(has(&meta, 1).await);

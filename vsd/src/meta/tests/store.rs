@@ -1,4 +1,4 @@
-//! openraft's own conformance suite on our stores, and damage that they must notice.
+//! Runs openraft's conformance suite on the stores, and tests corruption detection.
 
 use std::{fs, path::PathBuf};
 
@@ -32,7 +32,7 @@ fn stores_pass_the_openraft_suite() {
     Suite::test_all(Builder).expect("conforms");
 }
 
-/// Fills a log that was never purged, and lets go of it.
+/// Fills a log without purging, and closes it.
 async fn filled(dir: &Path) {
     let meta = reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir) }).await.expect("sound");
     for n in 0..50 {
@@ -41,7 +41,7 @@ async fn filled(dir: &Path) {
     close(meta).await;
 }
 
-/// The longest file with this ending in a folder.
+/// The largest file with this suffix in a directory.
 fn longest(dir: &Path, ending: &str) -> PathBuf {
     let files = fs::read_dir(dir).expect("there").map(|entry| entry.expect("readable").path());
     let with_ending = files.filter(|path| path.extension().is_some_and(|e| e == ending));
@@ -77,11 +77,11 @@ async fn a_corrupt_wal_is_refused_but_a_torn_tail_is_not() {
     let refused = reopen(options(dir.path())).await;
     assert!(matches!(refused, Err(OpenError::Damaged { .. })), "{refused:?}");
 
-    // a record that was being written when the machine stopped: half of what follows the last whole one
+    // a torn write: half a record after the last complete one
     let mut torn = good.clone();
     torn.extend_from_slice(&good[..5]);
     fs::write(&path, torn).expect("written");
-    let meta = reopen(options(dir.path())).await.expect("a torn end is no damage");
+    let meta = reopen(options(dir.path())).await.expect("a torn tail is not corruption");
     let state = meta.read().await.expect("leads");
     assert!((0..50).all(|n| state.view().upload(upload_id(n)).expect("readable").is_some()));
 }
@@ -143,10 +143,10 @@ async fn readers_keep_the_old_state_during_an_install() {
     assert!(before.view().upload(upload_id(2)).expect("readable").is_some());
     assert_eq!(generations(ours.path()).len(), 2);
     drop(before);
-    assert_eq!(generations(ours.path()), ["g2"], "the old one goes with its last reader");
+    assert_eq!(generations(ours.path()), ["g2"], "the old generation is removed with its last reader");
     drop(state);
 
-    // what an install and a snapshot that were interrupted leave behind
+    // leftovers of an interrupted install and snapshot
     fs::create_dir(ours.path().join("g3")).expect("made");
     fs::create_dir(ours.path().join("checkpoint")).expect("made");
     fs::write(ours.path().join("snapshots/new"), b"half").expect("written");

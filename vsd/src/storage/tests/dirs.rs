@@ -1,4 +1,4 @@
-//! Several directories as one store, when one of their disks does what disks do.
+//! A store with several directories, under disk faults.
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -9,10 +9,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    storage::{
-        ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError,
-        WriteOutcome,
-    },
+    storage::{ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError, WriteOutcome},
     testing::disk::{DiskCall, SimDisk},
 };
 
@@ -25,19 +22,19 @@ use crate::storage::{
 pub(crate) const ASSET: AssetId = AssetId(1);
 /// Chunks in a test: enough that each directory gets some.
 const MANY: u32 = 40;
-/// No busy machine makes a simulated disk look like one that stalls.
+/// A stall threshold that machine load cannot trigger.
 pub(crate) const NEVER_SLOW: Duration = Duration::from_secs(3_600);
-/// For a disk that does stall: as long as the test waits for that to be noticed.
+/// The stall threshold for tests that stall a disk.
 pub(crate) const SLOW_AFTER: Duration = Duration::from_secs(1);
-/// The same before it counts as lost.
+/// How long a disk stalls before it counts as lost.
 const LOST_AFTER: Duration = Duration::from_secs(5);
 const READS_MAX: usize = 3;
 
 pub(crate) fn store(disks: &[SimDisk], slow_after: Duration) -> Arc<ChunkStore<SimDisk>> {
-    patient_store(disks, slow_after, NEVER_SLOW)
+    store_with_timeouts(disks, slow_after, NEVER_SLOW)
 }
 
-fn patient_store(disks: &[SimDisk], slow_after: Duration, lost_after: Duration) -> Arc<ChunkStore<SimDisk>> {
+fn store_with_timeouts(disks: &[SimDisk], slow_after: Duration, lost_after: Duration) -> Arc<ChunkStore<SimDisk>> {
     let limits = DirLimits { slow_after, lost_after, reads_max: READS_MAX, warn_percent: 85 };
     let open = |(nth, disk): (u64, &SimDisk)| {
         let config = EngineConfig { superblock_bytes_max: 1 << 20, ..EngineConfig::new(DirId(nth), [7; 32]) };
@@ -59,7 +56,7 @@ pub(crate) fn name(nth: u32) -> ChunkHash {
 }
 
 pub(crate) async fn put(store: &ChunkStore<SimDisk>, nth: u32) -> Result<WriteOutcome, WriteError> {
-    store.put(ASSET, VerifiedChunk::verify(bytes(nth), name(nth)).expect("named by its hash")).await
+    store.put(ASSET, VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches")).await
 }
 
 pub(crate) async fn put_all(store: &ChunkStore<SimDisk>, numbers: std::ops::Range<u32>) {
@@ -68,10 +65,10 @@ pub(crate) async fn put_all(store: &ChunkStore<SimDisk>, numbers: std::ops::Rang
     }
 }
 
-/// A copy in each directory.
+/// Stores a copy in each directory.
 pub(crate) async fn put_in_both(store: &ChunkStore<SimDisk>, nth: u32) {
     for dir in store.dirs() {
-        let chunk = VerifiedChunk::verify(bytes(nth), name(nth)).expect("named by its hash");
+        let chunk = VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches");
         let put = vsd_core::storage::Put { asset: ASSET, chunk };
         assert_eq!(dir.write(put.into()).await.expect("stored"), WriteOutcome::Created);
     }
@@ -87,9 +84,13 @@ pub(crate) fn chunks(store: &ChunkStore<SimDisk>) -> Vec<u64> {
     store.stats().into_iter().map(|(_, stats)| stats.chunks).collect()
 }
 
-/// The directory, by its place, that holds a chunk.
-pub(crate) fn home(store: &ChunkStore<SimDisk>, nth: u32) -> usize {
-    store.dirs().iter().position(|dir| dir.reader().chunk_bytes(&key(nth)).is_some()).expect("it is somewhere")
+/// The index of the directory that holds a chunk.
+pub(crate) fn dir_of(store: &ChunkStore<SimDisk>, nth: u32) -> usize {
+    store
+        .dirs()
+        .iter()
+        .position(|dir| dir.reader().chunk_bytes(&key(nth)).is_some())
+        .expect("a directory holds the chunk")
 }
 
 pub(crate) fn key(nth: u32) -> ChunkKey {
@@ -151,10 +152,10 @@ async fn a_failed_fsync_disables_only_its_directory() {
     let notes = store.ready().expect("the other directory takes writes");
     assert!(notes.len() == 1 && notes[0].starts_with("d1 "), "{notes:?}");
     assert_all(&store, 0..2 * MANY).await;
-    assert!((MANY..2 * MANY).all(|nth| home(&store, nth) == 1), "what was withdrawn is not here");
+    assert!((MANY..2 * MANY).all(|nth| dir_of(&store, nth) == 1), "withdrawn chunks are absent");
 
     disks[1].with_faults(|faults| faults.sync_fails_after = Some(0));
-    let refused = put(&store, 3 * MANY).await.expect_err("nowhere to go");
+    let refused = put(&store, 3 * MANY).await.expect_err("no writable directory");
     assert!(matches!(refused, WriteError::ReadOnly(ReadOnlyReason::FailedFsync(_))), "{refused}");
     assert!(store.ready().is_err());
     assert_all(&store, 0..2 * MANY).await;
@@ -167,14 +168,14 @@ async fn full_and_read_only_disks_are_skipped() {
     put_all(&store, 0..MANY).await;
     disks[0].fill_up_to(0);
     put_all(&store, MANY..2 * MANY).await;
-    assert!((MANY..2 * MANY).all(|nth| home(&store, nth) == 1));
+    assert!((MANY..2 * MANY).all(|nth| dir_of(&store, nth) == 1));
     store.dirs().iter().for_each(Directory::refresh);
-    let left = store.room_bytes().expect("both disks say");
+    let left = store.room_bytes().expect("both disks report");
     assert!(left > 0 && Some(left) == store.dirs()[1].room_bytes());
     disks[1].set_read_only(true);
     assert!(matches!(put(&store, 3 * MANY).await, Err(WriteError::Full)));
     assert_all(&store, 0..2 * MANY).await;
-    assert_eq!(store.room_bytes(), Some(0), "what the second has free is no room");
+    assert_eq!(store.room_bytes(), Some(0), "free space of the second directory does not count");
     disks[0].clear_faults();
     put_all(&store, 3 * MANY..4 * MANY).await;
 }
@@ -196,7 +197,7 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
     assert!(store.dirs()[0].is_slow() && !store.dirs()[1].is_slow());
     assert!(store.metrics().contains("vsd_dir_slow{dir=\"1\"} 1\n"));
     put_all(&store, 2 * MANY..3 * MANY).await;
-    assert!((2 * MANY..3 * MANY).all(|nth| home(&store, nth) == 1), "no new chunk goes to a disk that stalls");
+    assert!((2 * MANY..3 * MANY).all(|nth| dir_of(&store, nth) == 1), "no new chunk goes to a disk that stalls");
     assert_all(&store, 0..3 * MANY).await;
 
     disks[0].stall(DiskCall::Read);
@@ -204,7 +205,7 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
         let holders = |nth| store.dirs().iter().map(move |dir| dir.reader().chunk_bytes(&key(nth)).is_some());
         (0..MANY).filter(|nth| holders(*nth).eq([dir == 0, dir == 1])).collect::<Vec<_>>()
     };
-    // one more than may read: all the others hang
+    // one read more than the limit: all others hang
     let reads = only_in(0).into_iter().take(READS_MAX + 1).map(|nth| {
         let store = Arc::clone(&store);
         tokio::spawn(async move { store.get(ASSET, name(nth)).await })
@@ -224,12 +225,12 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
         tokio::time::sleep(SLOW_AFTER).await;
     }
     put_all(&store, 3 * MANY..4 * MANY).await;
-    assert!((3 * MANY..4 * MANY).any(|nth| home(&store, nth) == 0), "it takes chunks again");
+    assert!((3 * MANY..4 * MANY).any(|nth| dir_of(&store, nth) == 0), "the directory is writable again");
 }
 
-/// Those of the numbers whose chunks only the first directory has.
+/// The numbers of the chunks that only the first directory holds.
 fn only_in_first(store: &ChunkStore<SimDisk>, numbers: std::ops::Range<u32>) -> Vec<u32> {
-    numbers.filter(|nth| home(store, *nth) == 0).collect()
+    numbers.filter(|nth| dir_of(store, *nth) == 0).collect()
 }
 
 async fn wait_for_loss(store: &ChunkStore<SimDisk>, is_lost: bool) {
@@ -238,9 +239,9 @@ async fn wait_for_loss(store: &ChunkStore<SimDisk>, is_lost: bool) {
     }
 }
 
-/// Nothing in the first directory counts any more, and everything can be stored again in the other.
+/// Asserts that the first directory is lost, and that its chunks can be stored in the second.
 async fn assert_lost_and_replaced(store: &ChunkStore<SimDisk>, numbers: &[u32], mark: u64) {
-    assert_ne!(store.dirs_fingerprint(), mark, "the cluster is told to ask anew");
+    assert_ne!(store.dirs_fingerprint(), mark, "a new fingerprint triggers a recheck");
     for nth in numbers.iter().copied() {
         let states = (store.known_status(&key(nth)), store.check_any_copy(&key(nth)).await);
         assert_eq!(states, (ReplicaState::Damaged, ReplicaState::Damaged), "chunk {nth}");
@@ -283,7 +284,7 @@ async fn a_failed_read_triggers_loss_detection() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hanging_directory_is_lost_until_it_responds() {
     let disks = two_disks();
-    let store = patient_store(&disks, SLOW_AFTER, LOST_AFTER);
+    let store = store_with_timeouts(&disks, SLOW_AFTER, LOST_AFTER);
     put_all(&store, 0..MANY).await;
     let first = only_in_first(&store, 0..MANY);
     let mark = store.dirs_fingerprint();

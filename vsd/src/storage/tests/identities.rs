@@ -1,4 +1,4 @@
-//! Whose a directory is, and what is never taken for another.
+//! Directory identity: new, missing and foreign directories.
 
 use std::{fs, path::Path};
 
@@ -52,9 +52,9 @@ fn an_empty_known_directory_is_a_missing_disk_unless_dir_new_exists() {
     assert!(missing.contains("d2") && missing.contains("touch"), "{missing}");
     assert_eq!(fs::read_dir(dir.path()).expect("a folder").count(), 0, "nothing was written under the mount point");
     let gone = dir.path().join("gone");
-    let of_it = [record(2, Uuid::from_u128(2), &gone)];
-    assert!(matches!(hold(&gone, &of_it), Err(ClaimError::Missing { there: false, .. })));
-    assert!(matches!(hold(&gone, &known), Err(ClaimError::Absent(_))), "never made by itself");
+    let gone_records = [record(2, Uuid::from_u128(2), &gone)];
+    assert!(matches!(hold(&gone, &gone_records), Err(ClaimError::Missing { there: false, .. })));
+    assert!(matches!(hold(&gone, &known), Err(ClaimError::Absent(_))), "never created automatically");
     fs::write(dir.path().join("dir.new"), "").expect("written");
     let held = hold(dir.path(), &known).expect("a new disk");
     assert!(held.identity.dir.is_none() && !dir.path().join("dir.new").exists());

@@ -72,7 +72,7 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
     let ended = match start(&mut nodes, is_new, &signals) {
         Ok(Some(signal)) => stop_all(nodes).map(|()| exit_for_signal(signal)),
         Ok(None) => {
-            // nobody may read it
+            // the output may be closed
             let _ = print(&format!("ready {}\n", addrs[0]));
             let endpoint =
                 if args.port == vs_core::limit::DEFAULT_PORT { String::new() } else { format!(" -e {}", addrs[0]) };

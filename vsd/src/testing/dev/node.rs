@@ -1,7 +1,7 @@
 //! A node of `vsd dev` as a process, which a lab can kill or freeze for a while.
 //!
 //! Invariants:
-//! - Only a node that a lab killed is started again: whoever kills one by hand wants to see the cluster without it.
+//! - Only a node that a lab killed is restarted. A node killed by hand stays down.
 //! - A fault ends when its time is over, and at the latest when the cluster stops.
 
 use std::{

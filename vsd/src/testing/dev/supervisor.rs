@@ -38,11 +38,11 @@ pub(crate) type SupervisorRequests = mpsc::Receiver<SupervisorRequest>;
 /// Answers labs from now on. Returns the address, and the channel with their requests.
 pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
     let failed = |error: std::io::Error| Failure::new(ErrorCode::Internal, "cannot listen for labs").because(error);
-    let (asker, requests) = mpsc::channel();
+    let (sender, requests) = mpsc::channel();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
     let listener = runtime.block_on(tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0))).map_err(failed)?;
     let addr = listener.local_addr().map_err(failed)?;
-    let service = SupervisorServer::new(SupervisorService { requests: asker });
+    let service = SupervisorServer::new(SupervisorService { requests: sender });
     let serving = async move {
         let _ = tonic::transport::Server::builder()
             .add_service(service)
@@ -95,13 +95,13 @@ fn handle_request(ask: SupervisorRequest, nodes: &mut [DevNode]) {
             let _ = answer.send(Ok(v1::ListProcessesResponse { items }));
         }
         SupervisorRequest::InjectFault(request, answer) => {
-            let _ = answer.send(strike(&request, nodes).map(|()| v1::StrikeResponse {}));
+            let _ = answer.send(inject_process_fault(&request, nodes).map(|()| v1::StrikeResponse {}));
         }
     }
 }
 
 #[allow(clippy::print_stderr, reason = "progress")]
-fn strike(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> Result<(), Failure> {
+fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> Result<(), Failure> {
     let duration = Duration::from_millis(request.for_ms);
     if duration > FAULT_DURATION_MAX {
         return Err(Failure::new(
@@ -129,8 +129,8 @@ impl SupervisorService {
     async fn ask<T>(&self, ask: impl FnOnce(ReplySender<T>) -> SupervisorRequest) -> Result<Response<T>, Status> {
         let (answer, answered) = oneshot::channel();
         let stops = || Failure::new(ErrorCode::Unreachable, "`vsd dev` is stopping");
-        let asked = self.requests.send(ask(answer)).map_err(|_| stops());
-        let answer = match asked {
+        let sent = self.requests.send(ask(answer)).map_err(|_| stops());
+        let answer = match sent {
             Ok(()) => answered.await.unwrap_or_else(|_| Err(stops())),
             Err(failure) => Err(failure),
         };

@@ -1,14 +1,14 @@
-//! What operators see and order of layouts, redundancy, repair, jobs and settings.
+//! Operator commands for layouts, redundancy, repair, jobs and settings.
 
 use serde_json::{Value, json};
 use vs_core::{hash::Hash, layout::Scheme};
 use vs_wire::{scheme_to_wire, v1};
 
-use crate::fake::{FakeDaemon, care};
+use crate::fake::{FakeDaemon, maintenance};
 
 const VIDEO: &str = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35";
 
-/// Three nodes, a film with one chunk on a stand-in and one owed, and a newer layout.
+/// Three nodes, a video with one handoff and one missing replica, and a newer layout.
 async fn cluster() -> FakeDaemon {
     let fake = FakeDaemon::start().await;
     fake.add_video(VIDEO, "Big Buck Bunny", 12);
@@ -17,8 +17,8 @@ async fn cluster() -> FakeDaemon {
         node.addr.clone_from(&fake.addr);
         node.chunk_bytes = 100 << 20;
     }
-    state.storage.layouts = vec![care::layout(1, [1, 2, 3]), care::layout(2, [1, 4, 3])];
-    state.storage.part = Some(care::part());
+    state.storage.layouts = vec![maintenance::layout(1, [1, 2, 3]), maintenance::layout(2, [1, 4, 3])];
+    state.storage.part = Some(maintenance::part());
     state.storage.redundancies = vec![v1::RedundancyInfo {
         video: VIDEO.to_owned(),
         title: "Big Buck Bunny".to_owned(),
@@ -97,14 +97,14 @@ v0           1  {}  1.0 MiB  n1 n2 n3     n2 missing  e2: n1 n4 n3  –
     let checked = fake.run(&["layout", "locate", "8f3c", "--check"]).await;
     assert!(checked.stderr.contains("1 of 2 chunks are on the expected nodes"), "{checked:?}");
 
-    // after repair the handoffs in the parts are no longer true
+    // after repair the handoffs recorded in the parts are stale
     (fake.state().storage.redundancies[0].stand_ins, fake.state().storage.redundancies[0].owed) = (0, 0);
     let repaired = fake.run(&["layout", "locate", "8f3c", "--json"]).await.json();
     assert_eq!(repaired["items"][0]["displaced"], json!([]));
 
     fake.state().nodes[1].addr = "127.0.0.1:1".to_owned();
-    let partly = fake.run(&["layout", "locate", "8f3c", "--check"]).await;
-    assert_eq!(partly.exit, Some(9), "{partly:?}");
+    let partial = fake.run(&["layout", "locate", "8f3c", "--check"]).await;
+    assert_eq!(partial.exit, Some(9), "{partial:?}");
     let unknown = fake.run(&["layout", "locate", "8f3c", "--track", "v9"]).await;
     assert_eq!(unknown.exit, Some(5), "{unknown:?}");
 }
@@ -131,8 +131,8 @@ ID        TITLE           SCHEME        TARGET       SIZE     STORED  WHY
     assert_eq!(fake.run(&["redundancy", "clear", "-q", "8f3c"]).await.stdout, format!("{VIDEO}\n"));
     assert_eq!(fake.state().storage.redundancies[0].chosen, "auto");
 
-    let partly = fake.run(&["redundancy", "set", "8f3c", "0000ffff", "replicate:2"]).await;
-    assert_eq!(partly.exit, Some(9), "{partly:?}");
+    let partial = fake.run(&["redundancy", "set", "8f3c", "0000ffff", "replicate:2"]).await;
+    assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert_eq!(fake.run(&["redundancy", "set", "8f3c", "raid"]).await.exit, Some(2));
 }
 
@@ -177,7 +177,7 @@ async fn repair_status_pause_and_resume() {
     assert_eq!((paused.exit, &paused.json()["state"]), (Some(0), &json!("paused")));
     assert_eq!(fake.run(&["repair", "resume"]).await.exit, Some(0));
     assert_eq!(fake.state().storage.repair.state, "running");
-    assert_eq!(fake.run(&["repair", "status", "-q"]).await.stdout, "", "nothing that has an id goes on");
+    assert_eq!(fake.run(&["repair", "status", "-q"]).await.stdout, "", "no job is running");
     fake.state().storage.repair.job = Some(7);
     assert_eq!(fake.run(&["repair", "status", "-q"]).await.stdout, "j7\n");
     fake.state().storage.repair.chunks_missing = 1;

@@ -1,4 +1,4 @@
-//! How the fake keeps its one film: layouts, chunks, redundancy, repair and jobs, all of them as a test sets them.
+//! The fake's storage state for one video: layouts, chunks, redundancy, repair and jobs.
 
 use tonic::{Response, Status};
 use vs_core::{
@@ -12,18 +12,18 @@ use vs_wire::{scheme_to_wire, status_from_failure, v1};
 
 use super::{Answer, FakeDaemon};
 
-/// What it answers of all that.
+/// Responses set by the test.
 #[derive(Debug, Default)]
 pub(crate) struct FakeStorage {
     /// The oldest first.
     pub(crate) layouts: Vec<Layout>,
     pub(crate) part: Option<Part>,
-    /// Chunks that each node says it has.
+    /// Chunks that each node reports.
     pub(crate) held: Vec<Hash>,
     pub(crate) redundancies: Vec<v1::RedundancyInfo>,
     pub(crate) repair: v1::RepairStatusResponse,
     pub(crate) rebalance: v1::RebalanceStatusResponse,
-    /// What any change would move, and the changes that were last asked about.
+    /// The plan returned for any change, and the changes last requested.
     pub(crate) plan: v1::PlanLayoutResponse,
     pub(crate) planned: Vec<v1::NodeChange>,
     /// Why nothing can be drained or removed.
@@ -39,18 +39,18 @@ pub(crate) fn layout(epoch: u64, nodes: [u64; 3]) -> Layout {
     Layout::new(Epoch(epoch), nodes.map(node).to_vec(), vec![vec![0, 1, 2]; 4]).unwrap()
 }
 
-/// Two chunks in a segment each; the first has a stand-in and the second is owed to n2.
+/// Two chunks, one per segment. The first has a handoff; the second is missing on n2.
 pub(crate) fn part() -> Part {
     let chunk = |n: u8| ChunkRef { hash: Hash::of(&[n]), bytes: 1 << 20 };
     let segment = |n: u8| Segment { start_us: 0, duration_us: 1, chunks: vec![chunk(n)] };
-    let displaced = |n: u8, stand_in| MisplacedReplica { chunk: chunk(n).hash, location: NodeId(2), handoff: stand_in };
+    let misplaced_replica = |n: u8, handoff| MisplacedReplica { chunk: chunk(n).hash, location: NodeId(2), handoff };
     Part {
         track: "v0".to_owned(),
         index: 0,
         first_segment: 0,
         segments: vec![segment(1), segment(2)],
         parity: vec![],
-        misplaced: vec![displaced(1, Some(NodeId(4))), displaced(2, None)],
+        misplaced: vec![misplaced_replica(1, Some(NodeId(4))), misplaced_replica(2, None)],
     }
 }
 
@@ -128,7 +128,7 @@ impl FakeDaemon {
         Ok(Response::new(v1::ListRedundancyResponse { items, age_ms, ..v1::ListRedundancyResponse::default() }))
     }
 
-    /// A choice of erasure coding waits for nodes.
+    /// Erasure coding stays pending until there are enough nodes.
     pub(super) fn apply_redundancy(&self, request: v1::SetRedundancyRequest) -> Answer<v1::RedundancyInfo> {
         let mut state = self.state();
         let found = state.storage.redundancies.iter_mut().find(|info| info.video.starts_with(&request.video));
@@ -144,7 +144,7 @@ impl FakeDaemon {
         Ok(Response::new(info))
     }
 
-    /// The next layout, with this node as it is now.
+    /// Adds a layout with this node's current state.
     pub(super) fn add_layout(&self, node: &v1::NodeInfo) {
         let mut state = self.state();
         let Some(mut next) = state.storage.layouts.last().cloned() else { return };
@@ -156,7 +156,7 @@ impl FakeDaemon {
         state.storage.layouts.push(next);
     }
 
-    /// A job that empties or removes a node, which was not begun before.
+    /// Starts a job that drains or removes a node.
     pub(super) fn start_node_job(&self, kind: &str, node: u64) -> Result<u64, Status> {
         let mut state = self.state();
         if state.storage.no_room {
@@ -169,7 +169,7 @@ impl FakeDaemon {
         Ok(id)
     }
 
-    /// How a job stands; one that empties or removes a node is done when somebody looks again.
+    /// Returns a job's state. A drain or removal completes on the next poll.
     pub(super) fn poll_job(&self, id: u64) -> Answer<v1::Job> {
         let before = self.one_job(id, |_| ())?;
         let ends = before.get_ref().state == "running" && before.get_ref().node.is_some();
