@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# How much of the three cores the simulator goes through: lines that its seeds execute, of those that the programs run. What
-# is there for tests alone (the feature `sim`: simulated disk, model, fuzzers) does not count.
+# Measures the simulator's line coverage of the three core crates. Test-only code (feature `sim`: simulated disk, model,
+# fuzzers) is excluded.
 #
-#   .dev/coverage.sh [SEEDS]     0..200 unless told
+#   .dev/coverage.sh [SEEDS]     default: 0..200
 #
-# Installs LLVM's tools of this toolchain if they are not there (rustup component add llvm-tools).
+# Installs llvm-tools with rustup if they are missing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 seeds=${1:-0..200}
@@ -36,6 +36,6 @@ for name, below in cores.items():
     total = [total[0] + covered, total[1] + count]
     print(f"{name}: {covered} of {count} lines, {100 * covered / max(count, 1):.1f} %")
     for lines, of, file in sorted(rows, key=lambda row: row[0] - row[1])[:12]:
-        print(f"  {of - lines:5} not of {of:5}  {file}")
+        print(f"  {of - lines:5} missed of {of:5}  {file}")
 print(f"together: {100 * total[0] / max(total[1], 1):.1f} %")
 PY

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# A film goes in, appears in the library and plays; every command is shown as one would type it.
+# Uploads, lists and plays a video, and prints each command.
 #
-#   .dev/demo.sh [FILE]    FILE is any film; without one, a clip of 20 s is made
+#   .dev/demo.sh [FILE]    FILE is any video; default: a generated 20 s clip
 #
-# Everything happens in a scratch folder that is gone afterwards. `make demo` builds the programs first.
+# Runs in a temporary folder. `make demo` builds the programs first.
 set -euo pipefail
 
 film=${1:-}
@@ -33,16 +33,16 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# Contexts and unfinished uploads of the person who looks are none of the demo's business.
+# Keep the user's contexts and unfinished uploads out of the demo.
 export XDG_CONFIG_HOME="$scratch/config" XDG_STATE_HOME="$scratch/state"
-# The library lies among temporary files.
+# The library is created under TMPDIR.
 export TMPDIR="$scratch"
 
 if [ -t 1 ]; then bold=$'\e[1m' dim=$'\e[2m' plain=$'\e[0m'; else bold='' dim='' plain=''; fi
 
 say() { printf '\n%s%s%s\n' "$dim" "$*" "$plain"; }
 
-# A command as one would type it.
+# Prints a command line.
 show() {
   local word line=
   for word in "$@"; do
@@ -66,11 +66,11 @@ if [ -z "$film" ]; then
     -t 20 -c:v libx264 -preset veryfast -g 48 -pix_fmt yuv420p -c:a aac "$film"
 fi
 
-# The usual port, or the next one that nobody listens on.
+# The default port, or the next free one.
 port=7400
 while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do port=$((port + 1)); done
 
-say "A library for trying things out; it is removed when this ends:"
+say "A temporary library, removed when the demo ends:"
 if [ "$port" = 7400 ]; then
   start=(vsd dev)
 else
@@ -86,17 +86,17 @@ done
 cat ready
 if [ "$port" != 7400 ]; then
   export VSCTL_ENDPOINT="127.0.0.1:$port" VSPLAY_ENDPOINT="127.0.0.1:$port"
-  say "Port 7400 is taken, so the tools are told another one:"
+  say "Port 7400 is taken, so the demo uses another one:"
   show export "VSCTL_ENDPOINT=$VSCTL_ENDPOINT" "VSPLAY_ENDPOINT=$VSPLAY_ENDPOINT"
 fi
 
-say "The film goes in, is checked, cut into tracks and stored:"
+say "The video is uploaded, checked, segmented and stored:"
 run vsctl upload "$film"
 
 say "It is in the library:"
 run vsctl ls
 
-say "What is known about it:"
+say "Its details:"
 run vsctl show @last
 
 if [ -t 0 ] && [ -t 1 ]; then
@@ -107,4 +107,4 @@ else
   run vsplay @last --headless --no-clock --report -
 fi
 
-say "That was all. To go on by yourself: vsd dev, vsctl --help, vsplay --help"
+say "Done. Next: vsd dev, vsctl --help, vsplay --help"

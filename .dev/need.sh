@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks for what the build and the tests need; installs the packages where that is allowed, prints the commands where it is not.
+# Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
 set -euo pipefail
 
 packages=()

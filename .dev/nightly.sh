@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# What a night is for: everything that finds more the longer it runs, and one summary of it.
+# Runs the long randomized tests and writes a summary.
 #
-#   .dev/nightly.sh [--minutes M] [--dir DIR]     M minutes for each of the four, 60 unless told; DIR is target/nightly
+#   .dev/nightly.sh [--minutes M] [--dir DIR]     M minutes per timed suite (default 60); default DIR: target/nightly
 #
-# Runs the simulator, the mistakes that it has to catch, the model of the chunk store, histories of disturbed clusters and
-# the fuzzers. One that fails does not keep the others from running. The summary is DIR/summary.txt, DIR/summary.json says the same, DIR/NAME.log has all that was
-# printed. Exits with 1 if anything failed.
+# Runs the simulator, its mutants, the chunk store model, cluster histories under faults and the fuzzers. A failed suite
+# does not stop the others. Writes DIR/summary.txt, DIR/summary.json and DIR/NAME.log. Exits with 1 on any failure.
 set -euo pipefail
 usage() { sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 2; }
 minutes=60 dir=
@@ -23,7 +22,7 @@ mkdir -p -- "$dir"
 . .dev/env.sh
 cargo build --quiet --workspace --bins --tests
 
-# Decoders are fuzzed side by side, so that together they take as long as was asked.
+# Decoders are fuzzed in parallel and share the time budget.
 decoders=$(cargo test --quiet --package vs-tests --test fuzz -- --list 2>/dev/null | grep -c ': test$')
 share() { awk -v minutes="$minutes" -v all="$decoders" -v cores="$(nproc)" 'BEGIN { print minutes * (cores < all ? cores / all : 1) }'; }
 

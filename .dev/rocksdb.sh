@@ -1,25 +1,24 @@
 #!/usr/bin/env bash
 # Builds librocksdb.a once for this user and prints the folder that holds it.
 #
-# The stock build compiles RocksDB's 343 files one by one, and nearly all of the time goes into parsing the same headers
-# 343 times, once for every cargo profile. Here the same sources, as the librocksdb-sys crate ships them, are joined into a few
-# translation units with the crate's own defines: about a third of the work, and one library for all profiles.
-# The library is kept in the user's cache folder under the crate's version and the compiler's. Whatever goes wrong, this prints
-# nothing and exits 1, and cargo then builds RocksDB the ordinary way.
+# The stock build compiles RocksDB's 343 files separately for every cargo profile, and mostly parses the same headers.
+# This unity build joins the sources of librocksdb-sys into a few translation units, with the crate's defines: a third
+# of the work, and one library for all profiles. It is cached per user, crate version and compiler version. On failure
+# the script prints no path and exits with 1, and cargo falls back to the stock build.
 set -euo pipefail
 jobs=$(nproc 2>/dev/null || echo 2)
 groups=16
 
 say() { printf '%s\n' "$*" >&2; }
 
-[ "$(uname -s)" = Linux ] || { say "rocksdb: the joined build is for Linux"; exit 1; }
+[ "$(uname -s)" = Linux ] || { say "rocksdb: the unity build is for Linux"; exit 1; }
 cd "$(dirname "$0")/.."
 version=$(sed -n '/^name = "librocksdb-sys"$/{n;s/^version = "\(.*\)"$/\1/p}' Cargo.lock)
 [ -n "$version" ] || { say "rocksdb: Cargo.lock names no librocksdb-sys"; exit 1; }
 compiler=$(${CXX:-g++} -dumpfullversion 2>/dev/null) || { say "rocksdb: no C++ compiler"; exit 1; }
 out="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/rocksdb-$version-$(uname -m)-gcc$compiler"
 if [ -f "$out/librocksdb.a" ]; then echo "$out"; exit 0; fi
-# one build at a time: whoever comes second waits for it
+# a lock serializes concurrent builds
 mkdir -p "$out"
 exec 9> "$out/lock"
 flock 9
@@ -54,7 +53,7 @@ compile() {
   compile "$list-aa" && compile "$list-ab"
 }
 
-# Files that share private names go to different units; the rest is dealt out like cards.
+# Files that share private names go to different units; the rest is distributed round-robin.
 { grep -v '^util/build_version.cc$' "$src/rocksdb_lib_sources.txt" | sed "s|^|$src/rocksdb/|"; echo; echo "$src/build_version.cc"; } \
   | sed '/^$/d' > "$work/all"
 split -n "r/$groups" -d "$work/all" "$work/unit"
@@ -64,7 +63,7 @@ for list in "$work"/unit??; do
   while [ "$(jobs -rp | wc -l)" -ge "$jobs" ]; do sleep 0.2; done
   compile "$list" & pids+=($!)
 done
-for pid in "${pids[@]}"; do wait "$pid" || { say "rocksdb: the joined build failed"; exit 1; }; done
+for pid in "${pids[@]}"; do wait "$pid" || { say "rocksdb: the unity build failed"; exit 1; }; done
 ar crs "$work/librocksdb.a" $(find "$work" -name '*.o' | sort)
 mv "$work/librocksdb.a" "$out/librocksdb.a.$$" && mv "$out/librocksdb.a.$$" "$out/librocksdb.a"
 say "rocksdb: kept in $out"

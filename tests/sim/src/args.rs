@@ -95,7 +95,7 @@ pub fn main() -> ExitCode {
     let failed = match (mutants.as_slice(), args.seed) {
         ([] | [_], Some(seed)) => one(&args, seed, mutants.first().copied()),
         (_, Some(_)) => {
-            say("name one mutant beside `--seed`");
+            say("`--seed` takes a single mutant");
             return ExitCode::from(2);
         }
         ([], None) => many(&args),
@@ -107,7 +107,7 @@ pub fn main() -> ExitCode {
 /// The mutants with this name.
 fn mutants(name: &str) -> Result<Vec<Mutant>, String> {
     if !CAN_INJECT {
-        return Err("no mistakes can be planted here: use `cargo sim`".to_owned());
+        return Err("this build has no mutants: use `cargo sim`".to_owned());
     }
     let named = |mutant: &Mutant| match name {
         "all" => true,
@@ -130,7 +130,7 @@ fn one(args: &Args, seed: u64, mutant: Option<Mutant>) -> bool {
     let tracing = if args.trace { Tracing::Shown } else { Tracing::Off };
     let outcome = run(keep.of(&case), tracing);
     let (steps, took) = (outcome.steps, outcome.took.as_secs());
-    say(&format!("seed {seed}: {steps} steps in {took} s of its time, {:?}", outcome.counts));
+    say(&format!("seed {seed}: {steps} steps in {took} s of simulated time, {:?}", outcome.counts));
     let failed = !outcome.violations.is_empty();
     if failed {
         report(&case, keep, outcome, args.shrink);

@@ -20,7 +20,7 @@ pub struct Shape {
     pub reserve_bytes: u64,
     /// The rate of compaction. Slow, so that much can happen during it.
     pub compact_bytes_per_s: u64,
-    pub weather: NetConditions,
+    pub net_conditions: NetConditions,
     /// The longest delay before a node applies a committed entry.
     pub apply_pace: Duration,
     /// Records per housekeeping step.

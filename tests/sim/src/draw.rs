@@ -49,25 +49,25 @@ impl Case {
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
-        let (mut of_faults, mut of_acts) = (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
+        let (mut fault_rng, mut action_rng) = (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
         let kind = CaseKind::drawn(&mut Stream::of(seed, "genre"));
         if kind != CaseKind::Usual {
-            shape.weather = NetConditions { lost_permille: 0, late_permille: 0, ..shape.weather };
+            shape.net_conditions = NetConditions { lost_permille: 0, late_permille: 0, ..shape.net_conditions };
             shape.machines = match kind {
                 CaseKind::Shrinking => 2 + shape.machines % 2,
                 _ => shape.machines.max(3),
             };
         }
         let (faults, acts) = match kind {
-            CaseKind::Usual => (faults(&mut of_faults, &shape), acts(&mut of_acts, &shape)),
+            CaseKind::Usual => (faults(&mut fault_rng, &shape), acts(&mut action_rng, &shape)),
             CaseKind::Playback => {
-                let count = of_faults.between(1, 3);
-                (struck(&mut of_faults, AWAY, count, &shape), playback(&mut of_acts, &shape))
+                let count = fault_rng.between(1, 3);
+                (timed_faults(&mut fault_rng, AWAY, count, &shape), playback(&mut action_rng, &shape))
             }
-            CaseKind::Parted => (struck(&mut of_faults, PARTED, 1, &shape), playback(&mut of_acts, &shape)),
+            CaseKind::Parted => (timed_faults(&mut fault_rng, PARTED, 1, &shape), playback(&mut action_rng, &shape)),
             CaseKind::Shrinking => {
-                let count = of_faults.between(5, 15);
-                (struck(&mut of_faults, ROT, count, &shape), shrinking(&mut of_acts, &shape))
+                let count = fault_rng.between(5, 15);
+                (timed_faults(&mut fault_rng, ROT, count, &shape), shrinking(&mut action_rng, &shape))
             }
         };
         Self { seed, shape, faults, acts, mutant: None }
@@ -95,13 +95,13 @@ impl Shape {
             (SettingName::RepairConcurrency, rng.between(1, 6)),
             (SettingName::RepairRate, if rng.permille(300) { 64 * KIB } else { 64 * MIB }),
         ];
-        let rough = rng.permille(400);
-        let weather = NetConditions {
+        let is_lossy = rng.permille(400);
+        let net_conditions = NetConditions {
             delay_min: Duration::from_micros(rng.between(100, 1_000)),
-            delay_max: Duration::from_millis(rng.between(1, if rough { 200 } else { 20 })),
-            lost_permille: if rough { rng.between(0, 30) } else { 0 },
-            doubled_permille: if rough { rng.between(0, 50) } else { 0 },
-            late_permille: if rough { rng.between(0, 10) } else { 0 },
+            delay_max: Duration::from_millis(rng.between(1, if is_lossy { 200 } else { 20 })),
+            lost_permille: if is_lossy { rng.between(0, 30) } else { 0 },
+            doubled_permille: if is_lossy { rng.between(0, 50) } else { 0 },
+            late_permille: if is_lossy { rng.between(0, 10) } else { 0 },
             late_max: Duration::from_secs(rng.between(1, 90)),
         };
         let is_lagging = rng.permille(200);
@@ -113,7 +113,7 @@ impl Shape {
             superblock_bytes: if rng.permille(500) { 96 * KIB } else { rng.between(2, 16) * 64 * KIB },
             reserve_bytes: 64 * KIB,
             compact_bytes_per_s: rng.pick(COMPACT_BYTES_PER_S).copied().unwrap_or(KIB),
-            weather,
+            net_conditions,
             apply_pace: Duration::from_millis(rng.between(1, if is_lagging { 1_500 } else { 50 })),
             step_records: if rng.permille(500) { 200 } else { u32::try_from(rng.between(1, 20)).unwrap_or(1) },
             settings,
@@ -264,9 +264,9 @@ fn faults(rng: &mut Stream, shape: &Shape) -> Vec<Trigger> {
 }
 
 /// Faults at fixed times.
-fn struck(rng: &mut Stream, kinds: &[Draw<Fault>], count: u64, shape: &Shape) -> Vec<Trigger> {
-    let strikes = drawn(rng, kinds, count, shape).into_iter();
-    strikes.map(|(at, fault)| Trigger { at, on: None, fault }).collect()
+fn timed_faults(rng: &mut Stream, kinds: &[Draw<Fault>], count: u64, shape: &Shape) -> Vec<Trigger> {
+    let timed = drawn(rng, kinds, count, shape).into_iter();
+    timed.map(|(at, fault)| Trigger { at, on: None, fault }).collect()
 }
 
 /// Early uploads, and many clients that play them.

@@ -27,7 +27,7 @@ use vsd_core::{
 
 use crate::{
     file,
-    invariant::{Replicas, displaced, groups},
+    invariant::{Replicas, groups, misplaced_rows},
     machine::Machine,
     world::World,
 };
@@ -93,11 +93,11 @@ impl ReplicaLoss<'_> {
 
     /// Whether the current version keeps this many members more than it needs.
     fn keeps(&self, asset: &AssetRecord, more: usize) -> bool {
-        let displaced = displaced(&self.view, asset.id);
+        let misplaced_rows = misplaced_rows(&self.view, asset.id);
         let keeps = |layout: Layout| {
             groups(&self.view, asset)
                 .iter()
-                .all(|group| self.left(asset.id, group, &layout, &displaced) >= group.data_count + more)
+                .all(|group| self.left(asset.id, group, &layout, &misplaced_rows) >= group.data_count + more)
         };
         self.view.layout(asset.placement_epoch).ok().flatten().is_some_and(keeps)
     }
@@ -110,9 +110,10 @@ impl ReplicaLoss<'_> {
             let mut groups = part.groups(asset.id, written.scheme);
             groups.all(|group| self.left(asset.id, &group, &layout, &part.misplaced) >= group.data_count)
         });
-        let bears = has_spare(written.scheme, layout.width()) && self.world.oracle.may_degrade(of, self.node);
+        let tolerates =
+            has_quorum_margin(written.scheme, layout.width()) && self.world.oracle.may_degrade(of, self.node);
         degraded.insert(of);
-        is_named_kept && bears
+        is_named_kept && tolerates
     }
 
     /// The committed parts of a version that is being written.
@@ -128,11 +129,11 @@ impl ReplicaLoss<'_> {
     }
 
     /// The remaining members of a group at their recorded locations.
-    fn left(&self, asset: AssetId, group: &ChunkGroup, layout: &Layout, displaced: &[MisplacedReplica]) -> usize {
+    fn left(&self, asset: AssetId, group: &ChunkGroup, layout: &Layout, misplaced_rows: &[MisplacedReplica]) -> usize {
         let lost = |node: NodeId, hash: ChunkHash| node == self.node && self.keys.contains(&ChunkKey { hash, asset });
         let has = |node: NodeId, hash: ChunkHash| !lost(node, hash) && self.copies.is_sure(node, asset, hash);
         let is_left = |(place, hash): (NodeId, ChunkHash)| {
-            let rows = displaced.iter().filter(|row| (row.location, row.chunk) == (place, hash));
+            let rows = misplaced_rows.iter().filter(|row| (row.location, row.chunk) == (place, hash));
             has(place, hash) || rows.filter_map(|row| row.handoff).any(|node| has(node, hash))
         };
         group.replica_locations(layout).filter(|(place, chunk)| is_left((*place, chunk.hash))).count()
@@ -140,7 +141,7 @@ impl ReplicaLoss<'_> {
 }
 
 /// Whether a write quorum is more than is needed to read.
-fn has_spare(scheme: Scheme, nodes: usize) -> bool {
+fn has_quorum_margin(scheme: Scheme, nodes: usize) -> bool {
     match scheme {
         Scheme::Replicate(copies) => usize::from(copies).min(nodes) > 1,
         Scheme::Erasure { .. } => true,

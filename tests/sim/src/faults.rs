@@ -1,4 +1,4 @@
-//! Injects faults and ends them. Hardware faults stay within the limits of [`harm`].
+//! Injects faults and ends them. Hardware faults stay within the limits of `fault_limits`.
 
 use std::{sync::Arc, time::Duration};
 
@@ -24,11 +24,11 @@ const SOON_MAX: Duration = Duration::from_millis(60);
 /// The final size of every disk.
 const ROOM_BYTES: u64 = 64 << 20;
 /// The shortest time between two permanent losses.
-const HARM_REST: Duration = Duration::from_secs(3);
+const LOSS_INTERVAL_MIN: Duration = Duration::from_secs(3);
 /// How often a crash hits a machine that is writing, how long to wait for one, and how often to check.
 const TORN_PERMILLE: u64 = 800;
 const TORN_WAIT: Duration = Duration::from_secs(3);
-const TORN_LOOK: Duration = Duration::from_millis(2);
+const TORN_POLL: Duration = Duration::from_millis(2);
 /// The most disk calls before a write is interrupted: enough for a few chunks, or for a new superblock.
 const TORN_CALLS: [usize; 3] = [3, 5, 12];
 
@@ -70,7 +70,7 @@ impl World {
     fn inject_fault(self: &Arc<Self>, fault: Fault, rng: &mut Stream) {
         // a fault that waits for a writer is recorded when it has found one
         if !matches!(fault, Fault::Crash { .. } | Fault::PowerCut { .. }) {
-            self.oracle.struck(fault);
+            self.oracle.record_fault(fault);
         }
         self.trace.say(|| format!("fault {fault:?}"));
         match fault {
@@ -91,7 +91,7 @@ impl World {
                 let (from, to) = (Endpoint::Machine(from.at), Endpoint::Machine(to.at));
                 if from != to {
                     self.net.cut(from, to);
-                    self.later(lasts, move |world| world.net.mend(from, to));
+                    self.later(lasts, move |world| world.net.repair(from, to));
                 }
             }
             Fault::SlowNode { node, by_ms, lasts } => {
@@ -105,7 +105,7 @@ impl World {
                 self.later(lasts, move |_| set_slow(&machine, Duration::ZERO));
             }
             Fault::NetConditions { lost_permille, doubled_permille, late_permille, lasts } => {
-                let usual = self.shape().weather;
+                let usual = self.shape().net_conditions;
                 self.net.set_conditions(NetConditions { lost_permille, doubled_permille, late_permille, ..usual });
                 self.later(lasts, move |world| world.net.set_conditions(usual));
             }
@@ -185,7 +185,7 @@ impl World {
                 self.later(lasts, move |world| {
                     disk.set_read_only(false);
                     if machine.node().and_then(|node| node.store().cloned()).is_some_and(|store| store.is_read_only()) {
-                        world.trace.say(|| format!("m{}/d{at} can be written again", machine.at));
+                        world.trace.say(|| format!("m{}/d{at} is writable again", machine.at));
                         world.restart(&machine);
                     }
                 });
@@ -208,12 +208,12 @@ impl World {
             Some(machine) => Some(Arc::clone(machine)),
             None if self.kernel.now() < until => {
                 let again = move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, rng);
-                return self.later(TORN_LOOK, again);
+                return self.later(TORN_POLL, again);
             }
             None => self.victim(node),
         };
         let Some(machine) = machine else { return };
-        self.oracle.struck(if power { Fault::PowerCut { node, down } } else { Fault::Crash { node, down } });
+        self.oracle.record_fault(if power { Fault::PowerCut { node, down } } else { Fault::Crash { node, down } });
         self.trace.say(|| format!("m{} {}", machine.at, if power { "loses power" } else { "crashes" }));
         self.crash(&machine, power, &mut rng);
         self.later(down, move |world| world.start_node(machine.at));
@@ -238,7 +238,7 @@ impl World {
                 let calls = TORN_CALLS[rng.below(TORN_CALLS.len())];
                 if dir.write_partly(&disk, rng.below(calls)) {
                     self.oracle.count(|counts| counts.torn += 1);
-                    self.trace.say(|| format!("m{} ends in the middle of a write to {}", machine.at, dir.id));
+                    self.trace.say(|| format!("m{} crashes during a write to {}", machine.at, dir.id));
                 }
             }
         }
@@ -265,7 +265,7 @@ impl World {
 
     /// Whether a hardware fault may take these replicas now. If so, it is recorded.
     fn takes(&self, machine: &Machine, keys: &[ChunkKey]) -> bool {
-        let has_rested = self.oracle.last_damage().is_none_or(|at| self.kernel.now() >= at + HARM_REST);
+        let has_rested = self.oracle.last_damage().is_none_or(|at| self.kernel.now() >= at + LOSS_INTERVAL_MIN);
         let (true, Some(node)) = (has_rested, machine.id()) else { return false };
         let degraded = fault_limits::tolerated_loss(self, node, keys);
         degraded.map(|degraded| self.oracle.record_degraded(node, degraded)).is_some()
@@ -285,7 +285,7 @@ impl World {
         let disk = drives[at].disk.clone();
         drop(drives);
         if !self.takes(&machine, &[key]) {
-            return self.trace.say(|| "is borne by nobody: nothing rots".to_owned());
+            return self.trace.say(|| "bit rot skipped: exceeds fault limits".to_owned());
         }
         let name = format!("{:08}.vsb", location.superblock);
         let payload = usize::try_from(location.offset).unwrap_or(0) + HEADER_BYTES;
@@ -307,9 +307,9 @@ impl World {
         let at = rng.below(machine.drives().len());
         let keys = listed(&machine, Some(at));
         if !self.takes(&machine, &keys) {
-            return self.trace.say(|| "is borne by nobody: no disk dies".to_owned());
+            return self.trace.say(|| "disk loss skipped: exceeds fault limits".to_owned());
         }
-        self.trace.say(|| format!("m{}/d{at} dies with {} copies", machine.at, keys.len()));
+        self.trace.say(|| format!("m{}/d{at} is lost with {} replicas", machine.at, keys.len()));
         self.crash(&machine, true, rng);
         self.took(&machine, &keys);
         let drive = self.new_drive();
@@ -327,9 +327,9 @@ impl World {
         let left = voters.iter().filter(|voter| Some(**voter) != id && self.machine_of(**voter).is_some()).count();
         let survives = !is_voter || left > voters.len() / 2;
         if !survives || fault_limits::holds_only_spool(self, &machine) || !self.takes(&machine, &keys) {
-            return self.trace.say(|| "is borne by nobody: no machine dies".to_owned());
+            return self.trace.say(|| "machine loss skipped: exceeds fault limits".to_owned());
         }
-        self.trace.say(|| format!("m{} dies with {} copies", machine.at, keys.len()));
+        self.trace.say(|| format!("m{} is lost with {} replicas", machine.at, keys.len()));
         self.crash(&machine, true, rng);
         self.took(&machine, &keys);
         let drives = machine.drives().len();
@@ -350,7 +350,7 @@ impl World {
     /// Ends all faults: everything comes back, and the operator repairs what is broken.
     pub(crate) fn heal(self: &Arc<Self>) {
         self.trace.say(|| "the faults are over".to_owned());
-        self.forget_strikes();
+        self.clear_waiting_faults();
         self.net.heal();
         self.log.stall_until(Duration::ZERO);
         for machine in self.active_machines() {
@@ -369,7 +369,7 @@ impl World {
                 is_faulty |= node.store().is_some_and(|store| store.is_read_only());
             }
             if is_faulty {
-                self.mend(&machine);
+                self.repair(&machine);
             }
             if machine.node().is_none() {
                 self.start_node(machine.at);
@@ -379,7 +379,7 @@ impl World {
 
     /// Cuts the power of all machines at once. Only durable data is left.
     pub(crate) fn power_cycle_all(self: &Arc<Self>) {
-        self.trace.say(|| "the power goes everywhere".to_owned());
+        self.trace.say(|| "all machines lose power".to_owned());
         let active_machines = self.active_machines();
         for machine in &active_machines {
             let mut rng = Stream::of(self.seed(), &format!("lights out {}", machine.at));
@@ -398,7 +398,7 @@ impl World {
                 machine.node().is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
             let is_blind = machine.drives().iter().any(|drive| !drive.hidden.is_empty());
             if is_read_only || is_blind || machine.drives().iter().any(|drive| self.is_faulty(drive)) {
-                self.mend(&machine);
+                self.repair(&machine);
             }
         }
     }
@@ -425,15 +425,15 @@ impl World {
     }
 
     /// `vsd fsck --deep --fix` on a stopped node.
-    fn mend(self: &Arc<Self>, machine: &Arc<Machine>) {
+    fn repair(self: &Arc<Self>, machine: &Arc<Machine>) {
         let mut rng = Stream::of(self.seed(), &format!("mend {}", machine.at));
         self.crash(machine, false, &mut rng);
         for drive in machine.drives().iter_mut() {
             let Some(dir) = drive.dir else { continue };
             let config = EngineConfig { failed_fsync: self.is_faulty(drive), ..EngineConfig::new(dir, rng.bytes()) };
-            let mended = fix(drive.disk.clone(), &config);
-            self.trace.say(|| format!("m{} {dir} is mended: {}", machine.at, mended.is_ok()));
-            drive.mended = mended.is_ok();
+            let repaired = fix(drive.disk.clone(), &config);
+            self.trace.say(|| format!("m{} {dir} is repaired: {}", machine.at, repaired.is_ok()));
+            drive.repaired = repaired.is_ok();
         }
         self.start_node(machine.at);
     }

@@ -230,7 +230,7 @@ impl Kernel {
                 let Some(id) = next else { break };
                 self.poll(id);
                 polls += 1;
-                assert!(polls < POLLS_MAX, "tasks wake one another for ever at {:?}", self.now());
+                assert!(polls < POLLS_MAX, "tasks livelock at {:?}", self.now());
             }
             if stop() {
                 return;

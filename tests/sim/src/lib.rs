@@ -6,8 +6,8 @@
 //!
 //! Modules in reading order: `random`, `case` and `draw` (what a seed decides), `kernel` (time and tasks), `net`,
 //! `machine` and `log`, `node` (the simulated daemon), `client`, `operator`, `session`, `reader` and `play` (users),
-//! `oracle`, `promise` and `invariant` (checks), `nemesis` and `harm` (faults), `run` (one case), `shrink` (smaller
-//! cases).
+//! `oracle`, `promise` and `invariant` (checks), `faults` and `fault_limits` (faults), `run` (one case), `shrink`
+//! (smaller cases).
 
 pub mod args;
 pub mod case;

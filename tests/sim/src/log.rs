@@ -32,7 +32,7 @@ use crate::{
 };
 
 /// How often the leader is checked.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A leader may be disconnected from the majority for this long before another one is elected.
 const ELECTION_TIMEOUT_MIN: Duration = Duration::from_millis(800);
 const ELECTION_TIMEOUT_MAX: Duration = Duration::from_millis(2_500);
@@ -284,14 +284,14 @@ impl World {
     /// Elects leaders.
     pub(crate) fn keep_electing(self: &Arc<Self>) {
         let world = Arc::clone(self);
-        self.kernel.after(LOOK, move || {
-            world.look_who_leads();
+        self.kernel.after(POLL_INTERVAL, move || {
+            world.check_leader();
             world.commit_pending();
             world.keep_electing();
         });
     }
 
-    fn look_who_leads(self: &Arc<Self>) {
+    fn check_leader(self: &Arc<Self>) {
         let now = self.kernel.now();
         let voters = self.log.voters();
         let leader = self.log.state().leader;
@@ -323,11 +323,11 @@ impl World {
         state.term += 1;
         state.leader = Some((elected, process));
         let term = state.term;
-        let doubtful = std::mem::take(&mut state.pending);
-        let kept = if doubtful.is_empty() { 0 } else { state.rng.below(doubtful.len() + 1) };
+        let uncommitted = std::mem::take(&mut state.pending);
+        let kept = if uncommitted.is_empty() { 0 } else { state.rng.below(uncommitted.len() + 1) };
         drop(state);
         self.trace.say(|| format!("log {elected} leads in term {term}"));
-        for (at, Pending { entry, sender, .. }) in doubtful.into_iter().enumerate() {
+        for (at, Pending { entry, sender, .. }) in uncommitted.into_iter().enumerate() {
             if at < kept {
                 self.commit(entry);
             }

@@ -35,12 +35,12 @@ pub struct Drive {
     pub hidden: BTreeMap<ChunkKey, Duration>,
     /// Damaged records. A replica is damaged while it is one of them.
     rotten: BTreeMap<Record, Rot>,
-    /// Replicas that a sweep started to delete without an answer.
+    /// Replicas with an unanswered gc delete.
     pub dropping: BTreeSet<ChunkKey>,
     /// Replicas that were deleted and not written again. They may reappear for a while after a failed fsync.
     pub dropped: BTreeSet<ChunkKey>,
     /// Checked and repaired since its last fault.
-    pub mended: bool,
+    pub repaired: bool,
     /// Additional delay of each call.
     pub slow: Duration,
     /// The saved maintenance state, and the damaged chunks.
@@ -70,7 +70,7 @@ impl Drive {
             rotten: BTreeMap::new(),
             dropping: BTreeSet::new(),
             dropped: BTreeSet::new(),
-            mended: false,
+            repaired: false,
             slow: Duration::ZERO,
             saved_maintenance: None,
             opened: 0,
@@ -92,8 +92,8 @@ impl Drive {
     /// Whether it has an intact replica that will also exist after the next start.
     #[must_use]
     pub fn is_sure(&self, key: &ChunkKey) -> bool {
-        let is_doubted = self.reader.as_ref().is_some_and(|reader| reader.is_suspect(key));
-        self.has(key) && !is_doubted && !self.dropping.contains(key)
+        let suspect = self.reader.as_ref().is_some_and(|reader| reader.is_suspect(key));
+        self.has(key) && !suspect && !self.dropping.contains(key)
     }
 
     /// The damage of a replica.

@@ -86,7 +86,7 @@ pub(crate) fn side(sides: u64, of: Endpoint) -> u64 {
 
 #[derive(Debug)]
 struct State {
-    weather: NetConditions,
+    net_conditions: NetConditions,
     rng: Stream,
     /// Messages from the first to the second are lost.
     cut: BTreeSet<(Endpoint, Endpoint)>,
@@ -104,14 +104,14 @@ impl State {
     }
 
     fn is_fair(&self) -> bool {
-        self.weather.lost_permille == 0 && self.weather.late_permille == 0
+        self.net_conditions.lost_permille == 0 && self.net_conditions.late_permille == 0
     }
 }
 
 impl Net {
-    pub(crate) fn new(weather: NetConditions, rng: Stream) -> Self {
+    pub(crate) fn new(net_conditions: NetConditions, rng: Stream) -> Self {
         Self(Mutex::new(State {
-            weather,
+            net_conditions,
             rng,
             cut: BTreeSet::new(),
             parted: Vec::new(),
@@ -120,10 +120,10 @@ impl Net {
         }))
     }
 
-    pub(crate) fn set_conditions(&self, weather: NetConditions) {
+    pub(crate) fn set_conditions(&self, net_conditions: NetConditions) {
         let mut state = lock(&self.0);
         if !state.is_calm {
-            state.weather = weather;
+            state.net_conditions = net_conditions;
         }
     }
 
@@ -131,7 +131,7 @@ impl Net {
         lock(&self.0).cut.insert((from, to));
     }
 
-    pub(crate) fn mend(&self, from: Endpoint, to: Endpoint) {
+    pub(crate) fn repair(&self, from: Endpoint, to: Endpoint) {
         lock(&self.0).cut.remove(&(from, to));
     }
 
@@ -162,7 +162,7 @@ impl Net {
         state.cut.clear();
         state.parted.clear();
         state.slow.clear();
-        (state.weather, state.is_calm) = (NetConditions::CALM, true);
+        (state.net_conditions, state.is_calm) = (NetConditions::CALM, true);
     }
 
     pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
@@ -186,19 +186,19 @@ impl Net {
     fn copies(&self, from: Endpoint, to: Endpoint) -> Vec<Duration> {
         let mut state = lock(&self.0);
         let is_cut = state.is_cut(from, to);
-        let State { weather, rng, slow, .. } = &mut *state;
-        if is_cut || rng.permille(weather.lost_permille) {
+        let State { net_conditions, rng, slow, .. } = &mut *state;
+        if is_cut || rng.permille(net_conditions.lost_permille) {
             return Vec::new();
         }
         let ends = [from, to];
         let more_ms: u64 =
             slow.iter().filter(|(slow, _)| ends.contains(&Endpoint::Machine(*slow))).map(|(_, by_ms)| by_ms).sum();
-        let is_doubled = rng.permille(weather.doubled_permille);
+        let is_doubled = rng.permille(net_conditions.doubled_permille);
         let delay = |rng: &mut Stream| {
-            let late = rng.permille(weather.late_permille);
-            let late = if late { rng.duration(Duration::ZERO, weather.late_max) } else { Duration::ZERO };
+            let late = rng.permille(net_conditions.late_permille);
+            let late = if late { rng.duration(Duration::ZERO, net_conditions.late_max) } else { Duration::ZERO };
             let own = Duration::from_millis(if more_ms == 0 { 0 } else { rng.between(more_ms / 2, more_ms) });
-            rng.duration(weather.delay_min, weather.delay_max) + late + own
+            rng.duration(net_conditions.delay_min, net_conditions.delay_max) + late + own
         };
         let first = delay(rng);
         match is_doubled {
@@ -231,7 +231,7 @@ impl World {
         let lost = async {
             match receiver.await {
                 Ok(answer) => answer,
-                // lost on the way, which nobody notices
+                // lost silently
                 Err(oneshot::Canceled) => futures::future::pending().await,
             }
         };

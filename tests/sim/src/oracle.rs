@@ -36,7 +36,7 @@ struct Records {
     /// The highest log index that each node received for an asset.
     sent: BTreeMap<(NodeId, AssetId), u64>,
     /// What nodes reported about replicas.
-    said: BTreeMap<(NodeId, ChunkKey), Confirmation>,
+    confirmation: BTreeMap<(NodeId, ChunkKey), Confirmation>,
     /// Machines by their first node id.
     names: BTreeMap<NodeId, Uuid>,
     /// The highest term of an accepted command.
@@ -221,31 +221,31 @@ impl Oracle {
     pub(crate) fn found(&self, node: NodeId, key: ChunkKey, is_verified: bool) {
         let now = self.kernel.now();
         let mut records = self.records();
-        let said = records.said.entry((node, key)).or_default();
-        said.listed = now;
+        let confirmation = records.confirmation.entry((node, key)).or_default();
+        confirmation.listed = now;
         if is_verified {
-            said.verified = now;
+            confirmation.verified = now;
         }
     }
 
     /// When a node last confirmed a replica.
     #[must_use]
-    pub fn said(&self, node: NodeId, key: ChunkKey) -> Confirmation {
-        self.records().said.get(&(node, key)).copied().unwrap_or_default()
+    pub fn confirmation(&self, node: NodeId, key: ChunkKey) -> Confirmation {
+        self.records().confirmation.get(&(node, key)).copied().unwrap_or_default()
     }
 
     /// A node confirmed a replica to a requester that knows the log up to this index.
     pub(crate) fn counted_on(&self, node: NodeId, key: ChunkKey, index: u64) {
         let mut records = self.records();
-        let said = records.said.entry((node, key)).or_default();
-        said.index = index.max(said.index);
+        let confirmation = records.confirmation.entry((node, key)).or_default();
+        confirmation.index = index.max(confirmation.index);
     }
 
     /// A node deleted a replica. Returns the highest index of a requester that relies on it.
     pub(crate) fn dropped(&self, node: NodeId, key: ChunkKey) -> u64 {
         let mut records = self.records();
         records.counts.drops += 1;
-        records.said.get(&(node, key)).map_or(0, |said| said.index)
+        records.confirmation.get(&(node, key)).map_or(0, |confirmation| confirmation.index)
     }
 
     /// A machine got a node id. Returns the first machine with that id.
@@ -261,7 +261,7 @@ impl Oracle {
     }
 
     /// A fault occurs.
-    pub(crate) fn struck(&self, fault: Fault) {
+    pub(crate) fn record_fault(&self, fault: Fault) {
         let now = self.kernel.now();
         let mut records = self.records();
         records.faults.push((now, fault));

@@ -25,7 +25,7 @@ pub struct Promise {
     pub level: Level,
     pub keeps_original: bool,
     /// It may or may not be visible, because it was deleted or may have been.
-    pub is_doubtful: bool,
+    pub may_be_hidden: bool,
 }
 
 /// How a client changes a video.
@@ -178,7 +178,7 @@ impl VideoHistory {
 
     fn promise(&self, now: Duration) -> Promise {
         let Self { file, level, keeps_original, .. } = *self;
-        Promise { file, level, keeps_original, is_doubtful: !self.is_shown(now) }
+        Promise { file, level, keeps_original, may_be_hidden: !self.is_shown(now) }
     }
 }
 
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_is_in_doubt_until_it_is_answered() {
+    fn visibility_is_unknown_until_a_change_is_answered() {
         let (mut promises, video, _) = promised();
         assert_eq!(visibility(&promises, video, 3), (true, false));
         let order = promises.order(video, Change::Hides, SECOND * 3).expect("a known video");
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_hidden_is_promised_anew_by_whatever_began_afterwards() {
+    fn later_request_makes_a_hidden_video_visible_again() {
         let (mut promises, video, file) = promised();
         let early = promises.upload(file, SECOND * 3);
         let order = promises.order(video, Change::Hides, SECOND * 4).expect("a known video");
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_purged_never_comes_back() {
+    fn purged_video_never_reappears() {
         let (mut promises, video, file) = promised();
         promises.upload(file, SECOND * 3);
         let order = promises.order(video, Change::Purges, SECOND * 3).expect("a known video");

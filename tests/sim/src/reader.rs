@@ -33,7 +33,12 @@ pub enum Consistency {
 
 impl Client {
     /// Sends a read-only request to the node on this machine, then to others until one answers.
-    async fn ask_around<T>(&self, machine: usize, request: Request, answer: impl Fn(Reply) -> Option<T>) -> Option<T> {
+    async fn ask_any_node<T>(
+        &self,
+        machine: usize,
+        request: Request,
+        answer: impl Fn(Reply) -> Option<T>,
+    ) -> Option<T> {
         let others = self.world.active_machines().into_iter().map(|other| other.at).filter(|other| *other != machine);
         for at in [machine].into_iter().chain(others) {
             let reply = self.world.call(self.end, at, request.clone(), SILENCE_MAX).await;
@@ -54,7 +59,7 @@ impl Client {
         let began = self.world.kernel.now();
         let request = Request::VideoInfo { video, consistency };
         let info_of = |reply| if let Reply::VideoInfo(Ok(info)) = reply { Some(info) } else { None };
-        let info = self.ask_around(machine, request, info_of).await?;
+        let info = self.ask_any_node(machine, request, info_of).await?;
         if consistency == Consistency::Linearizable {
             match info {
                 Some(_) => con1::shown(&self.world, video, began),
@@ -73,7 +78,7 @@ impl Client {
             Reply::Part(Some(bytes)) if Hash::of(&bytes) == named => Part::decode(&bytes).ok(),
             _ => None,
         };
-        self.ask_around(machine, request, info_of).await
+        self.ask_any_node(machine, request, info_of).await
     }
 
     /// Reads every track of a video. Returns whether everything was readable.
@@ -83,7 +88,7 @@ impl Client {
         let Some(info_of) = self.video_info(video, machine, Consistency::Linearizable).await else {
             return self.failed(video, "nobody answers");
         };
-        let Some(info) = info_of else { return self.failed(video, "it is not there") };
+        let Some(info) = info_of else { return self.failed(video, "not found") };
         if promise.level == Level::Ready {
             int1::tracks(&self.world, video, &promise, &info.head.tracks);
         }
@@ -91,7 +96,7 @@ impl Client {
             let mut bytes = track.init.to_vec();
             for (no, _) in (0..).zip(&track.parts) {
                 let Some(part) = self.part(&info, track, no, machine).await else {
-                    return self.failed(video, "a part does not come");
+                    return self.failed(video, "a manifest part is unavailable");
                 };
                 let known = ReadContext {
                     layouts: &info.layouts,

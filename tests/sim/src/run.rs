@@ -44,7 +44,7 @@ use crate::{
 /// The time limit for a full recovery.
 const RECOVERY_MAX: Duration = Duration::from_secs(1_800);
 /// How often recovery is checked.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// After this many checks the operator checks again whether there are enough nodes.
 const MAKE_ROOM_EVERY: usize = 12;
 /// Clients after the recovery are numbered from here.
@@ -117,15 +117,15 @@ fn run_phases(world: &Arc<World>, length: Duration) {
     }
 }
 
-/// Calls `goes_on` for one seed after the other in this many threads, until it returns false.
-pub fn each(seeds: Range<u64>, jobs: usize, goes_on: impl Fn(u64) -> bool + Sync) {
+/// Calls `should_continue` for one seed after the other in this many threads, until it returns false.
+pub fn each(seeds: Range<u64>, jobs: usize, should_continue: impl Fn(u64) -> bool + Sync) {
     let next = AtomicU64::new(seeds.start);
     thread::scope(|scope| {
         for _ in 0..jobs {
             scope.spawn(|| {
                 loop {
                     let seed = next.fetch_add(1, Relaxed);
-                    if seed >= seeds.end || !goes_on(seed) {
+                    if seed >= seeds.end || !should_continue(seed) {
                         return;
                     }
                 }
@@ -168,7 +168,7 @@ fn recover(world: &Arc<World>) {
             make_room(world);
             operator::resume(world);
         }
-        run_until(world, world.kernel.now() + LOOK);
+        run_until(world, world.kernel.now() + POLL_INTERVAL);
         if !world.violations().is_empty() {
             return;
         }
@@ -177,12 +177,12 @@ fn recover(world: &Arc<World>) {
         world.repair_late();
         let left = end::unfinished(world, &world.log.truth());
         if left.is_empty() {
-            return world.trace.say(|| "all is well again".to_owned());
+            return world.trace.say(|| "the cluster has recovered".to_owned());
         }
         if world.kernel.now() >= deadline {
             let count = left.len();
             let some: Vec<_> = left.into_iter().take(5).collect();
-            return world.violated("END", format!("{count} things are not as they should be: {}", some.join("; ")));
+            return world.violated("END", format!("{count} problems remain: {}", some.join("; ")));
         }
     }
 }
@@ -233,14 +233,14 @@ fn make_room(world: &Arc<World>) {
 
 /// Reads and plays everything that was promised, with one client for each video.
 fn check_promises(world: &Arc<World>) {
-    let promises = world.oracle.promises().into_iter().filter(|(_, promise)| !promise.is_doubtful);
+    let promises = world.oracle.promises().into_iter().filter(|(_, promise)| !promise.may_be_hidden);
     let promises: Vec<_> = promises.collect();
     let left = Arc::new(AtomicUsize::new(promises.len()));
     for (at, (video, promise)) in promises.into_iter().enumerate() {
         let (of, left) = (Arc::clone(world), Arc::clone(&left));
         world.kernel.spawn(WORLD, async move {
             if !of.reads(video, at).await {
-                of.violated("DUR-1", format!("video {} cannot be read when all is well", video.short()));
+                of.violated("DUR-1", format!("video {} cannot be read after recovery", video.short()));
             }
             if promise.level == Level::Ready {
                 has_all(&of, video, promise.file);
@@ -256,7 +256,7 @@ fn check_promises(world: &Arc<World>) {
     let is_over = || left.load(Relaxed) == 0;
     world.kernel.run(|| is_over() || of.kernel.now() >= until);
     if !is_over() {
-        world.violated("END", "reading and playing everything does not end".to_owned());
+        world.violated("END", "the final reads and playbacks timed out".to_owned());
     }
     invariant::check_now(world);
 }

@@ -16,10 +16,10 @@ use crate::{case::Case, kernel::lock};
 
 /// No case takes this long in real time, even on a busy machine.
 const CASE_TAKES_MAX: Duration = Duration::from_secs(600);
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The command that reproduces each running case, and its start.
-static UNDER_WAY: Mutex<BTreeMap<u64, (String, Instant)>> = Mutex::new(BTreeMap::new());
+static RUNNING: Mutex<BTreeMap<u64, (String, Instant)>> = Mutex::new(BTreeMap::new());
 static NEXT: AtomicU64 = AtomicU64::new(0);
 static WATCHER: Once = Once::new();
 
@@ -31,23 +31,23 @@ impl Watch {
     pub(crate) fn begin(case: &Case) -> Self {
         WATCHER.call_once(|| drop(thread::spawn(watch)));
         let number = NEXT.fetch_add(1, Relaxed);
-        lock(&UNDER_WAY).insert(number, (case.command(), Instant::now()));
+        lock(&RUNNING).insert(number, (case.command(), Instant::now()));
         Self(number)
     }
 }
 
 impl Drop for Watch {
     fn drop(&mut self) {
-        lock(&UNDER_WAY).remove(&self.0);
+        lock(&RUNNING).remove(&self.0);
     }
 }
 
 fn watch() {
     loop {
-        thread::sleep(LOOK);
-        if let Some((command, _)) = lock(&UNDER_WAY).values().find(|(_, began)| began.elapsed() > CASE_TAKES_MAX) {
-            // bypasses the output capture of tests; if this fails, nobody is left to tell
-            let _ = writeln!(io::stderr(), "it never comes to an end, or a part of it does not: {command}");
+        thread::sleep(POLL_INTERVAL);
+        if let Some((command, _)) = lock(&RUNNING).values().find(|(_, began)| began.elapsed() > CASE_TAKES_MAX) {
+            // bypasses the output capture of tests; a failure cannot be reported
+            let _ = writeln!(io::stderr(), "the case hangs: {command}");
             process::exit(1);
         }
     }

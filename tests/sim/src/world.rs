@@ -107,7 +107,7 @@ impl World {
         let hardware = Hardware { rng, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
         Arc::new(Self {
             trace: Trace::new(kernel.clone(), tracing),
-            net: Net::new(case.shape.weather, Stream::of(seed, "net")),
+            net: Net::new(case.shape.net_conditions, Stream::of(seed, "net")),
             log,
             oracle,
             machines: Mutex::new(machines),
@@ -213,7 +213,7 @@ impl World {
         Some((nth, fault))
     }
 
-    pub(crate) fn forget_strikes(&self) {
+    pub(crate) fn clear_waiting_faults(&self) {
         lock(&self.waiting).clear();
     }
 

@@ -28,15 +28,15 @@ fn the_same_seed_gives_the_same_trace() {
             panic!("seed {seed} differs in line {at}:\n{}\n{}", first[at], again[at]);
         }
         assert_eq!(first.len(), again.len(), "seed {seed}");
-        assert!(first.len() > 100, "seed {seed} does something");
+        assert!(first.len() > 100, "the trace of seed {seed} is too short");
     }
 }
 
 /// Parts of the copied track are committed when copying turns out to be impossible.
 #[test]
-fn a_film_that_cannot_be_copied_to_its_end_is_made_in_another_way() {
+fn upload_falls_back_when_copying_fails_midway() {
     let seed = 3;
-    let file = (1..).find(|file| MediaFile::new(seed, *file).ends_inside()).expect("there are such films");
+    let file = (1..).find(|file| MediaFile::new(seed, *file).ends_inside()).expect("some seed has such a video");
     let shape = Shape { machines: 3, ..Case::new(seed).shape };
     let acts = vec![(Duration::from_secs(1), Act::Upload { file, node: 0, redundancy: 3 })];
     let outcome = run(Case { seed, shape, faults: Vec::new(), acts, mutant: None }, Tracing::Kept);

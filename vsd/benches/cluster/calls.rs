@@ -1,4 +1,4 @@
-//! Calls a second, how long the slowest of a hundred takes, and what they cost the servers.
+//! Call throughput, p99 latency and server CPU time.
 
 use crate::{
     BenchContext,
@@ -15,7 +15,7 @@ const CLIENTS: [usize; 3] = [1, 16, 64];
 const READERS: usize = 64;
 const READS_TIMES: f64 = 2.0;
 
-/// What the issue wants of commits, as a multiple of etcd's.
+/// Target commit throughput, as a multiple of etcd's.
 fn commits_target(clients: usize) -> Option<Target> {
     match clients {
         1 => Some(Target::AtLeast(1.0)),
@@ -80,7 +80,7 @@ fn reads(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchRes
     Ok(())
 }
 
-/// A target is for the calls a second beside the peer's; without the peer there is none.
+/// The target is relative to the peer's throughput, so it applies only with a peer.
 fn show(lab: &mut BenchContext<'_>, what: &str, ours: &[Load], peer: Option<(&str, &[Load])>, target: Option<Target>) {
     type Of = fn(&Load) -> f64;
     let figures: [(&str, &str, Of); 3] = [

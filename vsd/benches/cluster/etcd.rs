@@ -1,4 +1,4 @@
-//! Three etcd of the distribution as a peer, spoken to over their gRPC: `etcdserverpb.KV` and `Maintenance`.
+//! The baseline: three members of the distribution's etcd, called over gRPC (`etcdserverpb.KV`, `Maintenance`).
 
 use std::{
     net::SocketAddr,
@@ -22,16 +22,16 @@ use crate::{
 };
 
 const NODES: usize = 3;
-/// How long the cluster may take to be whole.
-const WHOLE: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(20);
-/// How long a member may take to answer that it is there.
-const ANSWER: Duration = Duration::from_secs(2);
-/// How long a member may say nothing before the writer asks the next one too, and its wait after one that failed.
-const TRY: Duration = Duration::from_millis(250);
+/// Time limit for the cluster to become healthy.
+const HEALTHY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// Timeout of a status request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
+/// Delay before the writer also tries the next member, and after a failed attempt.
+const HEDGE_DELAY: Duration = Duration::from_millis(250);
 const PAUSE: Duration = Duration::from_millis(10);
-/// How long a write may be tried for.
-const WRITE: Duration = Duration::from_secs(60);
+/// Time limit for a write, including retries.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
 
 const PUT: &str = "/etcdserverpb.KV/Put";
 const RANGE: &str = "/etcdserverpb.KV/Range";
@@ -51,7 +51,7 @@ struct PutResponse {
     header: Option<ResponseHeader>,
 }
 
-/// Linearizable, because it does not say `serializable`.
+/// Linearizable, because `serializable` is unset.
 #[derive(Clone, PartialEq, Message)]
 struct RangeRequest {
     #[prost(bytes = "vec", tag = "1")]
@@ -83,7 +83,7 @@ struct StatusResponse {
     header: Option<ResponseHeader>,
     #[prost(uint64, tag = "4")]
     leader: u64,
-    /// Of the last entry committed, as far as the member knows.
+    /// The member's commit index.
     #[prost(uint64, tag = "5")]
     raft_index: u64,
 }
@@ -109,7 +109,7 @@ pub(crate) struct Etcd {
 }
 
 impl Etcd {
-    /// Everything as the package has it, but for where it listens and what it logs.
+    /// Starts etcd with its defaults, except for addresses and logging.
     pub(crate) fn start(lab: &BenchContext<'_>) -> BenchResult<Self> {
         let program = package::program("etcd", "etcd-server")?;
         let addrs = (0..NODES).map(|_| Ok((free_addr()?, free_addr()?))).collect::<BenchResult<Vec<_>>>()?;
@@ -150,7 +150,7 @@ impl Etcd {
     pub(crate) async fn rangers(&self, member: usize, count: usize) -> BenchResult<Vec<Ranger>> {
         let mut rangers = Vec::new();
         for mut putter in self.putters(member, count).await? {
-            // so that there is something to read
+            // create the key first
             putter.call().await?;
             rangers.push(Ranger { to: putter.to, key: putter.key });
         }
@@ -162,18 +162,18 @@ impl Etcd {
     }
 
     async fn look(&self) -> BenchResult<usize> {
-        let mut told = Vec::new();
+        let mut statuses = Vec::new();
         for member in 0..NODES {
             let mut to = self.grpc(member).await?;
-            let status = tokio::time::timeout(ANSWER, ask(&mut to, STATUS, StatusRequest {})).await;
+            let status = tokio::time::timeout(REQUEST_TIMEOUT, ask(&mut to, STATUS, StatusRequest {})).await;
             let status: StatusResponse = status??;
-            told.push((status.header.unwrap_or_default().member_id, status.leader, status.raft_index));
+            statuses.push((status.header.unwrap_or_default().member_id, status.leader, status.raft_index));
         }
-        let (_, leader, index) = told[0];
-        if !told.iter().all(|status| (status.1, status.2) == (leader, index)) {
-            return Err(format!("the members differ: {told:?}").into());
+        let (_, leader, index) = statuses[0];
+        if !statuses.iter().all(|status| (status.1, status.2) == (leader, index)) {
+            return Err(format!("the members differ: {statuses:?}").into());
         }
-        Ok(told.iter().position(|status| status.0 == leader).ok_or("nobody leads")?)
+        Ok(statuses.iter().position(|status| status.0 == leader).ok_or("no leader")?)
     }
 }
 
@@ -200,10 +200,10 @@ impl FailoverTarget for Etcd {
         loop {
             match self.look().await {
                 Ok(leader) => return Ok(leader),
-                Err(why) if began.elapsed() > WHOLE => {
-                    return Err(self.servers[0].failed(&format!("etcd: the cluster does not become whole: {why}")));
+                Err(why) if began.elapsed() > HEALTHY_TIMEOUT => {
+                    return Err(self.servers[0].failed(&format!("etcd: the cluster did not become healthy: {why}")));
                 }
-                Err(_) => tokio::time::sleep(LOOK).await,
+                Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
             }
         }
     }
@@ -214,7 +214,7 @@ impl FailoverTarget for Etcd {
     }
 }
 
-/// A writer that asks one member after the other, until any of them answers.
+/// A writer that tries the members in turn until one answers.
 pub(crate) struct EtcdWriter {
     addrs: Vec<SocketAddr>,
     at: usize,
@@ -224,12 +224,12 @@ pub(crate) struct EtcdWriter {
 
 impl Writer for EtcdWriter {
     async fn write(&mut self) -> BenchResult<()> {
-        let end = Instant::now() + WRITE;
+        let end = Instant::now() + WRITE_TIMEOUT;
         let mut tries = FuturesUnordered::new();
         tries.push(attempt(self.addrs[self.at], self.at, self.to.take()));
         let mut next = self.at;
         while Instant::now() < end {
-            match tokio::time::timeout(TRY, tries.next()).await {
+            match tokio::time::timeout(HEDGE_DELAY, tries.next()).await {
                 Ok(Some(Ok((at, to)))) => {
                     (self.at, self.to) = (at, Some(to));
                     return Ok(());
@@ -244,7 +244,7 @@ impl Writer for EtcdWriter {
     }
 }
 
-/// Puts a value, over a connection that is there or a new one; that connection.
+/// Puts a value, connecting if needed. Returns the connection.
 async fn attempt(addr: SocketAddr, at: usize, to: Option<Grpc<Channel>>) -> BenchResult<(usize, Grpc<Channel>)> {
     let mut to = match to {
         Some(to) => to,
@@ -271,7 +271,7 @@ impl Caller for Putter {
     }
 }
 
-/// Reads the value of its key, with every put that was acknowledged before.
+/// Reads its key linearizably.
 pub(crate) struct Ranger {
     to: Grpc<Channel>,
     key: Vec<u8>,

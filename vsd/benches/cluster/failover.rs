@@ -1,4 +1,4 @@
-//! For how long nobody can write when the leader dies, and when it is asked to stop.
+//! Write outage after the leader is killed or stopped gracefully.
 
 use std::time::{Duration, Instant};
 
@@ -15,10 +15,10 @@ use crate::{
     vsd::Vsd,
 };
 
-/// What the issue wants after a kill -9: the median, and the slowest of a hundred.
+/// Targets after kill -9: median and p99.
 const MEDIAN_MS_MAX: f64 = 1_000.0;
 const P99_MS_MAX: f64 = 3_000.0;
-/// Writes before the leader goes, so that the writer has its connection.
+/// Warm-up writes that establish the connection.
 const WRITES_BEFORE: usize = 3;
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &mut Vsd, mut etcd: Option<&mut Etcd>) -> BenchResult<()> {
@@ -33,7 +33,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &mut Vsd, mut etcd: Optio
     Ok(())
 }
 
-/// So many times ours and the peer's, spread evenly.
+/// Interleaves the failovers of both clusters evenly.
 fn measure_failovers(
     lab: &BenchContext<'_>,
     vsd: &mut Vsd,
@@ -53,9 +53,9 @@ fn measure_failovers(
     Ok((ours, etcd.map(|_| peer)))
 }
 
-/// Takes the leader away under a writer; the longest time without an acknowledgement. After a kill that is the time to the first
-/// write that was begun after it. A leader that is asked to stop may go on for a while, so there it is the longest time from the
-/// signal until after the process has ended.
+/// Signals the leader while a client writes, and returns the outage. After a kill, it ends with the first write started
+/// after the signal. A stopping leader may still serve, so there it is the longest gap between acknowledgements from
+/// the signal until after the exit.
 async fn write_outage_ms(cluster: &mut impl FailoverTarget, signal: Signal) -> BenchResult<f64> {
     let leader = cluster.wait_until_healthy().await?;
     let mut writer = cluster.writer(leader).await?;

@@ -1,7 +1,7 @@
-//! A large library in one node: how long it takes to start, to make a snapshot and to list a page, and what memory it takes.
+//! A large library on one node: startup, snapshot and listing times, and memory use.
 //!
-//! It is filled by the commands of so many uploads over the log, as a library grows, only without their chunks. One node, for
-//! all of this is each node's own.
+//! The library is filled with upload commands through the log, without chunks. All costs are per node, so one is
+//! enough.
 
 use std::{
     fs,
@@ -30,16 +30,16 @@ use crate::{
     vsd::cluster_id,
 };
 
-/// While the library is made: a snapshot of all of it every 3,000 videos would take longer than the videos.
+/// Snapshot interval during the fill. A snapshot every 3,000 videos would dominate the time.
 const FILL_SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=200000";
-/// How often a node that starts is asked whether it answers.
-const LOOK: Duration = Duration::from_millis(2);
-const ANSWER: Duration = Duration::from_secs(120);
-/// How often a first snapshot is asked for.
+/// Poll interval during startup.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
+/// Attempts for the first snapshot.
 const SNAPSHOT_TRIES: usize = 3;
 /// Pages listed in a round.
 const PAGES: usize = 10;
-/// Edits between a snapshot and the next.
+/// Edits between two snapshots.
 const EDITS: usize = 10;
 
 /// Where the library is, and one of its videos.
@@ -87,7 +87,7 @@ fn fill(lab: &BenchContext<'_>, dir: &Path) -> BenchResult<VideoId> {
 }
 
 fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -> BenchResult<()> {
-    // one may be under way that was begun without being asked for
+    // an automatic snapshot may be running
     let idle = (0..SNAPSHOT_TRIES).map(|_| large.snapshot_bytes()).find(Result::is_ok);
     idle.ok_or("no snapshot was made")??;
     let (mut took_s, mut size_mb) = (Samples::default(), Samples::default());
@@ -158,14 +158,14 @@ fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()
     let status_ms = large.runtime.block_on(async {
         let mut admin = AdminClient::new(connect(large.server.addr).await?);
         let began = Instant::now();
-        call(ANSWER, admin.status(v1::StatusRequest::default())).await?;
+        call(REQUEST_TIMEOUT, admin.status(v1::StatusRequest::default())).await?;
         BenchResult::Ok(began.elapsed().as_secs_f64() * 1e3)
     })?;
     report_own(lab, "status", "ms", &Samples::from_iter([status_ms]));
     Ok(())
 }
 
-/// A page as `vsctl ls` asks for it; the next page's token, and how long this one took.
+/// Lists a page as `vsctl ls` does. Returns the next token and the latency.
 async fn page(meta: &mut MetaClient<tonic::transport::Channel>, page_token: String) -> BenchResult<(String, f64)> {
     let request = v1::ListVideosRequest { limit: PAGE_ITEMS_MAX, page_token, ..v1::ListVideosRequest::default() };
     let began = Instant::now();
@@ -179,10 +179,10 @@ impl LargeLibrary<'_> {
         let began = Instant::now();
         self.server.start()?;
         while self.runtime.block_on(self.read()).is_err() {
-            if self.server.has_ended()? || began.elapsed() > ANSWER {
+            if self.server.has_ended()? || began.elapsed() > REQUEST_TIMEOUT {
                 return Err(self.server.failed("the large library does not start"));
             }
-            std::thread::sleep(LOOK);
+            std::thread::sleep(POLL_INTERVAL);
         }
         Ok(began.elapsed().as_secs_f64() * 1e3)
     }
@@ -197,13 +197,13 @@ impl LargeLibrary<'_> {
     fn snapshot_bytes(&self) -> BenchResult<u64> {
         self.runtime.block_on(async {
             let mut admin = AdminClient::new(connect(self.server.addr).await?);
-            let taken = call(ANSWER, admin.take_snapshot(v1::TakeSnapshotRequest::default())).await?;
-            let taken = taken.items.first().ok_or("nobody was asked for a snapshot")?;
+            let taken = call(REQUEST_TIMEOUT, admin.take_snapshot(v1::TakeSnapshotRequest::default())).await?;
+            let taken = taken.items.first().ok_or("no snapshot was requested")?;
             if taken.why.is_empty() { Ok(taken.bytes) } else { Err(taken.why.clone().into()) }
         })
     }
 
-    /// Something that the last snapshot does not have.
+    /// Changes the state, so that the next snapshot differs.
     fn edit(&self) -> BenchResult<()> {
         self.runtime.block_on(async {
             let mut meta = MetaClient::new(connect(self.server.addr).await?);

@@ -1,4 +1,4 @@
-//! The load: clients that make one call after another, whatever they call.
+//! A closed-loop load generator.
 
 use std::{
     net::SocketAddr,
@@ -15,21 +15,21 @@ use crate::common::{BenchResult, server::cpu_time_ms, table::Samples};
 pub(crate) const VALUE_BYTES: usize = 256;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A client with a connection of its own.
+/// A client with its own connection.
 pub(crate) trait Caller: Send + 'static {
     fn call(&mut self) -> impl Future<Output = BenchResult<()>> + Send;
 }
 
-/// What a round of calls came to.
+/// Results of one round.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Load {
     pub(crate) per_s: f64,
     pub(crate) p99_ms: f64,
-    /// Processor time that all servers together spent on a call.
+    /// CPU time per call, summed over all servers.
     pub(crate) core_us: f64,
 }
 
-/// Has all clients call for so long.
+/// Runs all clients for the given time.
 pub(crate) fn run<C: Caller>(
     runtime: &Runtime,
     clients: &mut Vec<C>,
@@ -57,7 +57,7 @@ pub(crate) fn run<C: Caller>(
     })
 }
 
-/// The client again, and how long each of its calls took.
+/// Returns the client and its call latencies.
 async fn call_until<C: Caller>(mut client: C, end: Instant) -> BenchResult<(C, Vec<f64>)> {
     let mut took_ms = Vec::new();
     loop {
@@ -70,13 +70,13 @@ async fn call_until<C: Caller>(mut client: C, end: Instant) -> BenchResult<(C, V
     }
 }
 
-/// A connection, the same to either side.
+/// Connects with the same settings for vsd and etcd.
 pub(crate) async fn connect(addr: SocketAddr) -> BenchResult<Channel> {
     let endpoint = Endpoint::from_shared(format!("http://{addr}"))?;
     Ok(endpoint.tcp_nodelay(true).connect_timeout(CONNECT_TIMEOUT).connect().await?)
 }
 
-/// A value that was not written before.
+/// A unique value.
 pub(crate) fn value() -> String {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     format!("{:0>VALUE_BYTES$}", NEXT.fetch_add(1, Relaxed))

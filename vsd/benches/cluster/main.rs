@@ -1,29 +1,26 @@
-//! How fast the metadata cluster is, beside etcd in the same run: `make bench BENCH=cluster`.
+//! Benchmarks the metadata cluster against etcd: `make bench BENCH=cluster`.
 //!
-//! Three `vsd serve` and three `etcd`, all as they come, run at the same time on loopback and on one disk, and take turns under
-//! the same load: clients of one generator, each with a connection of its own and one call under way. As in `benches/store`
-//! what counts is the median of the rounds' ratios. `--quick` looks whether everything runs, in a minute or two; its figures
-//! mean nothing. `--json FILE` keeps the figures, and named parts (`calls`, `parts`, `death`, `library`) are measured alone.
+//! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They alternate under the same
+//! load: each client has its own connection and one call in flight. The result is the median ratio over the rounds.
+//! `--quick` is a smoke test of a minute or two. `--json FILE` saves the results. Name parts (`calls`, `parts`,
+//! `death`, `library`) to run only those.
 //!
-//! # What a put of etcd is compared with
+//! # Compared operations
 //!
-//! A put is one call that makes one entry of 256 bytes durable on a quorum and answers next to nothing. Two of ours are held
-//! against it:
-//! - `edit`: `Meta.EditVideo` of a description of 256 bytes, each client its own video. It is the smallest public change that
-//!   carries a value, so this is what people get and what the targets are for. It does more than a put: it finds the video with
-//!   a linearizable read before, and answers with the video as it is after, by another one.
-//! - `commit`: the same command handed to the leader as another node would hand it over, which is one entry and no read: the
-//!   exact peer. Where `edit` misses its target and `commit` does not, the reads are what it costs.
+//! An etcd put makes one 256-byte entry durable on a quorum. It is compared with:
+//! - `edit`: `Meta.EditVideo` of a 256-byte description, one video per client. This is the smallest public write with a
+//!   value, so the targets apply to it. It also does a linearizable read before and after the commit.
+//! - `commit`: the same command forwarded to the leader. This is one entry and no read, exactly like a put. The
+//!   difference to `edit` is the cost of the reads.
 //!
-//! A linearizable read is `GetVideo` beside a range of one key of 256 bytes; a `GetVideo` answers about four times as much.
-//! Neither side carries client sessions: a put is not applied once either.
+//! Linearizable reads compare `GetVideo` with a range of one 256-byte key; the `GetVideo` response is about four times
+//! larger. Neither side uses client sessions, since etcd does not deduplicate puts.
 //!
-//! # Deaths
+//! # Failover
 //!
-//! The time without a leader is what one writer sees that writes on and on, with a new connection to the leader just before it
-//! dies. Ours is `vs_client::Session`, as in every tool. etcd's asks the next member too when one has said nothing for a
-//! quarter of a second, and takes the first answer: a put that a follower forwarded to the dead leader is only given up after
-//! seven seconds.
+//! One continuous writer measures the outage. It connects to the leader just before the signal. For vsd it is
+//! `vs_client::Session`, as in the tools. For etcd it also tries the next member after 250 ms and takes the first
+//! answer, because a put forwarded to the dead leader takes seven seconds to time out.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -50,15 +47,15 @@ use crate::{
     vsd::Vsd,
 };
 
-/// How much is measured.
+/// The size of a run.
 #[derive(Clone, Copy, Debug)]
 struct Effort {
     rounds: usize,
     /// How long a round of calls takes.
     seconds: f64,
-    /// Times that a leader is killed: ours, etcd's.
+    /// Leader kills: vsd, etcd.
     kills: (usize, usize),
-    /// Times that a leader is asked to stop, on either side.
+    /// Graceful leader stops per cluster.
     stops: usize,
     /// Videos in the large library.
     videos: u64,
@@ -67,7 +64,7 @@ struct Effort {
 const FULL: Effort = Effort { rounds: 7, seconds: 3.0, kills: (50, 10), stops: 10, videos: 100_000 };
 const QUICK: Effort = Effort { rounds: 1, seconds: 0.3, kills: (2, 1), stops: 1, videos: 4_000 };
 
-/// What every part of the bench works with.
+/// State shared by all parts of the benchmark.
 struct BenchContext<'a> {
     table: Table,
     runtime: &'a Runtime,
@@ -87,7 +84,7 @@ fn measure(options: &Options) -> BenchResult<()> {
     let effort = if options.is_quick { QUICK } else { FULL };
     let mut lab = BenchContext { table: Table::new(options.is_quick), runtime: &runtime, root: root.path(), effort };
     if PARTS[..3].iter().any(|part| options.wants(part)) {
-        beside_etcd(&mut lab, options)?;
+        compare_with_etcd(&mut lab, options)?;
     }
     if options.wants("library") {
         library::measure(&mut lab)?;
@@ -95,13 +92,13 @@ fn measure(options: &Options) -> BenchResult<()> {
     lab.table.close(options.json.as_deref())
 }
 
-/// What both clusters are for: they are there while either is measured.
-fn beside_etcd(lab: &mut BenchContext<'_>, options: &Options) -> BenchResult<()> {
+/// Runs the comparisons with etcd. Both clusters stay up throughout.
+fn compare_with_etcd(lab: &mut BenchContext<'_>, options: &Options) -> BenchResult<()> {
     let mut vsd = Vsd::start(lab)?;
     let mut etcd = match Etcd::start(lab) {
         Ok(etcd) => Some(etcd),
         Err(why) => {
-            print_line(&format!("etcd is not here to compare with: {why}"));
+            print_line(&format!("etcd is not available for comparison: {why}"));
             None
         }
     };

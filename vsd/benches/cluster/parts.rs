@@ -1,7 +1,7 @@
-//! What it costs to commit the manifest of a large upload: 10,000 chunks of its original, which is 20 GB of video.
+//! Cost of committing the manifest of a large upload: 10,000 chunks, or 20 GB of video.
 //!
-//! The chunks are not there, so this is the metadata's share alone: the parts that an upload commits, one after the other as
-//! the upload's node does it, beside puts of the same bytes.
+//! Only metadata is written. The parts are committed sequentially, as in a real upload, and compared with puts of the
+//! same size.
 
 use std::time::Instant;
 
@@ -19,11 +19,11 @@ use crate::{
 
 const CHUNKS: u64 = 10_000;
 
-/// What one upload's parts, or as many puts, came to.
+/// Results for the parts of one upload, or the equivalent puts.
 #[derive(Default)]
 struct Figures {
     took_ms: Samples,
-    /// By all servers together.
+    /// Summed over all servers.
     written_mb: Samples,
 }
 
@@ -42,15 +42,15 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>
         }
     }
     let row = |what, unit, ours, peer| Row { what, unit, ours, peer, target: None };
-    let beside = |figures| etcd.map(|_| ("etcd put", figures));
+    let with_peer = |figures| etcd.map(|_| ("etcd put", figures));
     let what = "parts of an upload of 10,000 chunks";
-    lab.table.row(&row(what, "ms", &ours.took_ms, beside(&peer.took_ms)));
-    let what = "  … given to the disk meanwhile, 3 nodes";
-    lab.table.row(&row(what, "MB", &ours.written_mb, beside(&peer.written_mb)));
+    lab.table.row(&row(what, "ms", &ours.took_ms, with_peer(&peer.took_ms)));
+    let what = "  … disk writes, 3 nodes";
+    lab.table.row(&row(what, "MB", &ours.written_mb, with_peer(&peer.written_mb)));
     Ok(())
 }
 
-/// A whole upload, of which the parts of the original are timed.
+/// Runs an upload and times the parts of its original.
 async fn upload(vsd: &Vsd, leader: usize, figures: &mut Figures) -> BenchResult<Vec<Vec<u8>>> {
     let library = vsd.library(leader).await?;
     let upload = Upload::begin(&library, 0).await?;

@@ -1,4 +1,4 @@
-//! Videos without their bytes: every command of an upload, as the upload's node gives it, and no chunk.
+//! Metadata-only videos: all commands of an upload, without chunks.
 
 use std::{
     collections::BTreeMap,
@@ -27,23 +27,23 @@ use vsd_core::{
 
 use crate::common::BenchResult;
 
-/// Videos made at the same time.
-const AT_ONCE: usize = 512;
-/// How long a command of an upload is repeated for, and the wait before it is.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Videos created concurrently.
+const CONCURRENCY: usize = 512;
+/// Time limit and delay for retries of an upload command.
+const TIME_LIMIT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
-/// A video of two minutes: 40 MB, a picture of 2 Mbit/s and its sound.
+/// A two-minute video: 40 MB, with a 2 Mbit/s video track and audio.
 const ORIGINAL_CHUNKS: u64 = 20;
 const SEGMENTS: u64 = 12;
 const PICTURE_CHUNKS: usize = 2;
 const SOUND_CHUNK_BYTES: u32 = 160_000;
 
-/// The way to the log of a cluster.
+/// Proposes commands to a cluster.
 #[derive(Debug)]
 pub(crate) struct VideoLibrary {
     log: LogClient,
     leader: NodeId,
-    /// Whose the uploads are.
+    /// The node that owns the uploads.
     uploader: NodeId,
 }
 
@@ -53,8 +53,8 @@ impl VideoLibrary {
         Self { log: direct, leader, uploader: leader }
     }
 
-    /// Makes so many videos in the name of a node that is never there: twice a minute a node goes on with what uploads of its
-    /// own it finds, and more videos than are made in between would get in its way.
+    /// Creates videos on behalf of a node that never runs. A running node resumes its own uploads twice a minute, which
+    /// would interfere with a long fill.
     pub(crate) async fn fill(&mut self, videos: u64) -> BenchResult<Vec<VideoId>> {
         let spec = NodeSpec {
             addr: String::new(),
@@ -76,9 +76,9 @@ impl VideoLibrary {
         Ok(self.log.propose(self.leader, command).await?)
     }
 
-    /// A command of an upload. It can be repeated, and is while there is no answer: a node may be busy with a snapshot.
+    /// Proposes an idempotent upload command. Retries without an answer, since the node may be busy with a snapshot.
     async fn propose_with_retry(&self, command: Command) -> BenchResult<Response> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIME_LIMIT;
         loop {
             match self.log.propose(self.leader, command.clone()).await {
                 Err(failure) if failure.code.is_retryable() && Instant::now() < end => tokio::time::sleep(PAUSE).await,
@@ -88,9 +88,9 @@ impl VideoLibrary {
     }
 }
 
-/// Makes so many videos.
+/// Creates the given number of videos.
 pub(crate) async fn create_videos(library: &VideoLibrary, count: u64) -> BenchResult<Vec<VideoId>> {
-    stream::iter(0..count).map(|nth| make(library, nth)).buffer_unordered(AT_ONCE).try_collect().await
+    stream::iter(0..count).map(|nth| make(library, nth)).buffer_unordered(CONCURRENCY).try_collect().await
 }
 
 async fn make(library: &VideoLibrary, nth: u64) -> BenchResult<VideoId> {
@@ -102,7 +102,7 @@ async fn make(library: &VideoLibrary, nth: u64) -> BenchResult<VideoId> {
     upload.finish(original).await
 }
 
-/// An upload under way.
+/// An upload in progress.
 pub(crate) struct Upload<'a> {
     library: &'a VideoLibrary,
     id: UploadId,
@@ -134,17 +134,17 @@ impl<'a> Upload<'a> {
         }
     }
 
-    /// A track of so many segments of so many chunks each, and its parts.
+    /// Builds a track and its manifest parts.
     pub(crate) fn gather(&self, track: Track, segments: u64, chunks: usize, bytes: u32) -> (Track, Vec<EncodedPart>) {
         let segment_us = if track.kind == TrackKind::Original { 0 } else { SEGMENT_SECONDS * 1_000_000 };
-        // nothing of one video is like anything of another
+        // unique for each video
         let name = format!("{} {}", self.id, track.name);
         let mut builder = TrackBuilder::new(track, self.ballot, Scheme::REPLICATED);
         let mut parts = Vec::new();
         for segment in 0..segments {
             let chunks = (0..chunks).map(|nth| format!("{name} {segment} {nth}").into()).collect();
             for GroupData { no, data, .. } in builder.push_segment(segment * segment_us, segment_us, chunks) {
-                // none of these bytes is ever stored, so they may be told to be more
+                // the bytes are never stored, so their length can be overstated
                 let data = data.iter().map(|chunk| ChunkRef { hash: Hash::of(chunk), bytes }).collect();
                 parts.extend(builder.group_stored(no, StoredGroup { data, ..StoredGroup::default() }));
             }
@@ -160,7 +160,7 @@ impl<'a> Upload<'a> {
         Ok(())
     }
 
-    /// Lists the video, whose original's parts are there, and makes its tracks.
+    /// Lists the video and creates its tracks. The original's parts must be committed.
     pub(crate) async fn finish(&self, original: Track) -> BenchResult<VideoId> {
         let (upload, ballot) = (self.id, self.ballot);
         let (sha256, bytes) = (original.sha256, original.bytes);

@@ -1,4 +1,4 @@
-//! Three real `vsd serve`, their videos, and clients of them.
+//! A cluster of three `vsd serve`, with videos and clients.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,17 +22,17 @@ use crate::{
 };
 
 const NODES: usize = 3;
-/// Videos that there are from the beginning: one for each client.
+/// Initial videos, one per client.
 const VIDEOS: u64 = 64;
-/// How long the cluster may take to be whole.
-const WHOLE: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(20);
-/// How long a node may take to answer.
-const ANSWER: Duration = Duration::from_secs(2);
-/// A voter that answered the leader this lately is there.
+/// Time limit for the cluster to become healthy.
+const HEALTHY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// Request timeout.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
+/// A voter is up if its last heartbeat is at most this old.
 const HEARTBEAT_MS_MAX: u64 = 1_000;
-/// How long a write may be tried for.
-const WRITE: Duration = Duration::from_secs(60);
+/// Time limit for a write, including retries.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) struct Vsd {
     servers: Vec<Server>,
@@ -85,7 +85,7 @@ impl Vsd {
         Ok(editors)
     }
 
-    /// Clients of the leader that put the same edits into its log.
+    /// Clients that propose the same edits directly to the leader.
     pub(crate) async fn committers(&self, leader: usize, count: usize) -> BenchResult<Vec<Committer>> {
         let mut committers = Vec::new();
         for video in self.videos.iter().cycle().take(count) {
@@ -108,19 +108,19 @@ impl Vsd {
         let addr = self.servers[node].addr.to_string();
         let state = cluster_state(&self.servers[node]).await?;
         let member = state.members.iter().find(|member| member.addr == addr);
-        Ok(NodeId(member.ok_or_else(|| format!("{addr} is no member"))?.id))
+        Ok(NodeId(member.ok_or_else(|| format!("{addr} is not a member"))?.id))
     }
 
-    /// Waits until every node is there and as far as the leader; who that is.
+    /// Waits until every node is up and caught up. Returns the leader.
     async fn whole(&self) -> BenchResult<usize> {
         let began = Instant::now();
         loop {
             match self.look().await {
                 Ok(leader) => return Ok(leader),
-                Err(why) if began.elapsed() > WHOLE => {
-                    return Err(self.servers[0].failed(&format!("vsd: the cluster does not become whole: {why}")));
+                Err(why) if began.elapsed() > HEALTHY_TIMEOUT => {
+                    return Err(self.servers[0].failed(&format!("vsd: the cluster did not become healthy: {why}")));
                 }
-                Err(_) => tokio::time::sleep(LOOK).await,
+                Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
             }
         }
     }
@@ -134,9 +134,9 @@ impl Vsd {
             let leader = state.members.iter().find(|member| Some(member.id) == state.leader)?;
             self.servers.iter().position(|server| server.addr.to_string() == leader.addr)
         };
-        let leader = leads(&states[0]).ok_or("nobody leads")?;
+        let leader = leads(&states[0]).ok_or("no leader")?;
         if !states.iter().all(|state| leads(state) == Some(leader)) {
-            return Err("the nodes do not agree on who leads".into());
+            return Err("the nodes disagree on the leader".into());
         }
         if !is_whole(&states[leader]) {
             return Err(format!("{:?}", states[leader]).into());
@@ -145,7 +145,7 @@ impl Vsd {
     }
 }
 
-/// As the leader sees it.
+/// Whether the leader reports a healthy cluster.
 fn is_whole(state: &v1::ClusterState) -> bool {
     let is_there = |member: &v1::Member| {
         let beats = member.heartbeat_ms.is_some_and(|ms| ms < HEARTBEAT_MS_MAX);
@@ -156,19 +156,19 @@ fn is_whole(state: &v1::ClusterState) -> bool {
 }
 
 async fn client(server: &Server) -> BenchResult<Client> {
-    Ok(Client::connect(&[server.addr.to_string()], ANSWER).await?)
+    Ok(Client::connect(&[server.addr.to_string()], REQUEST_TIMEOUT).await?)
 }
 
 async fn cluster_state(server: &Server) -> BenchResult<v1::ClusterState> {
     let client = client(server).await?;
-    let mut states = call(ANSWER, client.cluster().watch(v1::ClusterWatchRequest {})).await?;
-    let state = tokio::time::timeout(ANSWER, states.message()).await??;
+    let mut states = call(REQUEST_TIMEOUT, client.cluster().watch(v1::ClusterWatchRequest {})).await?;
+    let state = tokio::time::timeout(REQUEST_TIMEOUT, states.message()).await??;
     state.ok_or_else(|| format!("{} tells nothing", server.addr).into())
 }
 
 pub(crate) async fn cluster_id(server: &Server) -> BenchResult<ClusterId> {
     let client = client(server).await?;
-    let status = call(ANSWER, client.admin().status(v1::StatusRequest::default())).await?;
+    let status = call(REQUEST_TIMEOUT, client.admin().status(v1::StatusRequest::default())).await?;
     Ok(status.cluster_id.parse().map_err(|_| "the cluster has no id")?)
 }
 
@@ -190,7 +190,7 @@ impl FailoverTarget for Vsd {
     }
 }
 
-/// A writer as every tool is one.
+/// A writer that uses the same session as the tools.
 pub(crate) struct VsdWriter {
     session: ClientSession,
     video: String,
@@ -202,10 +202,10 @@ impl Writer for VsdWriter {
         loop {
             let request = edit(&self.video);
             let edit = |client: Client, request| async move { client.meta().edit_video(request).await };
-            match self.session.mutate(WRITE, request, edit).await {
+            match self.session.mutate(WRITE_TIMEOUT, request, edit).await {
                 Ok(_) => return Ok(()),
-                // that there is no quorum yet is an answer: whoever wants to write goes on
-                Err(failure) if failure.code.is_retryable() && began.elapsed() < WRITE => {}
+                // no quorum yet: retry
+                Err(failure) if failure.code.is_retryable() && began.elapsed() < WRITE_TIMEOUT => {}
                 Err(failure) => return Err(failure.into()),
             }
         }
@@ -216,7 +216,7 @@ fn edit(video: &str) -> v1::EditVideoRequest {
     v1::EditVideoRequest { video: video.to_owned(), description: Some(value()), ..v1::EditVideoRequest::default() }
 }
 
-/// Edits a video by the public call.
+/// Edits a video through the public API.
 pub(crate) struct Editor {
     meta: MetaClient<Channel>,
     video: String,
@@ -229,7 +229,7 @@ impl Caller for Editor {
     }
 }
 
-/// Puts the same edit into the log, and does no more.
+/// Proposes the same edit without the reads.
 pub(crate) struct Committer {
     library: VideoLibrary,
     video: VideoId,
@@ -250,7 +250,7 @@ impl Caller for Committer {
     }
 }
 
-/// Reads a video, with every edit that was acknowledged before.
+/// Reads a video linearizably.
 pub(crate) struct Reader {
     meta: MetaClient<Channel>,
     video: String,

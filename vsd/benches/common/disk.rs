@@ -1,4 +1,4 @@
-//! A writer that does nothing but write and sync, and what it writes.
+//! The disk baseline (plain write and sync) and its test data.
 
 use std::{fs::File, os::unix::fs::FileExt, path::Path};
 
@@ -7,7 +7,7 @@ use super::{
     table::{mb_per_s, timed},
 };
 
-/// Appends the pieces to a fresh file and syncs once in so many bytes, and at the end: MB/s.
+/// Appends the pieces to a new file, syncing at the given byte interval and at the end. Returns MB/s.
 pub(crate) fn write_baseline<P: AsRef<[u8]>>(path: &Path, pieces: &[P], sync_bytes: usize) -> BenchResult<f64> {
     let file = File::create(path)?;
     let (written, took) = timed(|| -> std::io::Result<usize> {
@@ -28,7 +28,7 @@ pub(crate) fn write_baseline<P: AsRef<[u8]>>(path: &Path, pieces: &[P], sync_byt
     Ok(mb_per_s(written?, took))
 }
 
-/// Bytes that no disk can make smaller.
+/// Incompressible bytes.
 pub(crate) fn random_bytes(seed: u64, bytes: usize) -> Vec<u8> {
     // SplitMix64
     let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);

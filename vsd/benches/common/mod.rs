@@ -1,4 +1,4 @@
-//! What the benches share: how they are called, processes under measurement, peers, and how figures are shown.
+//! Shared benchmark code: options, server processes, peers and the result table.
 #![allow(dead_code, reason = "each bench uses a part of it")]
 
 pub(crate) mod disk;
@@ -10,19 +10,19 @@ use std::{path::PathBuf, process::ExitCode};
 
 pub(crate) type BenchResult<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
-/// How a bench was called.
+/// Command-line options.
 #[derive(Debug, Default)]
 pub(crate) struct Options {
-    /// Where the figures are kept, too.
+    /// File for the results as JSON.
     pub(crate) json: Option<PathBuf>,
-    /// Only look whether everything runs: the figures mean nothing.
+    /// Smoke test: the results are not meaningful.
     pub(crate) is_quick: bool,
-    /// The parts that were named; none means all.
+    /// The selected parts; empty means all.
     only: Vec<String>,
 }
 
 impl Options {
-    /// `[--quick] [--json FILE] [PART…]`, of which these are known.
+    /// Parses `[--quick] [--json FILE] [PART…]`.
     pub(crate) fn parse(args: &[String], parts: &[&str]) -> BenchResult<Self> {
         let is_set = |value: std::ffi::OsString| !value.is_empty() && value != "0";
         let mut options = Self { is_quick: std::env::var_os("BENCH_QUICK").is_some_and(is_set), ..Self::default() };
@@ -30,11 +30,11 @@ impl Options {
         while let Some(arg) = args.next() {
             match arg.as_str() {
                 "--quick" => options.is_quick = true,
-                "--json" => options.json = Some(args.next().ok_or("--json names no file")?.into()),
+                "--json" => options.json = Some(args.next().ok_or("--json needs a file")?.into()),
                 part if parts.contains(&part) => options.only.push(part.to_owned()),
                 other => {
                     let usage =
-                        format!("usage: [--quick] [--json FILE] [PART…], with parts out of {}", parts.join(", "));
+                        format!("usage: [--quick] [--json FILE] [PART…], where PART is one of {}", parts.join(", "));
                     return Err(format!("`{other}`? {usage}").into());
                 }
             }
@@ -52,7 +52,7 @@ pub(crate) fn args() -> Vec<String> {
     std::env::args().skip(1).filter(|arg| arg != "--bench").collect()
 }
 
-/// A folder that goes when the bench ends. It lies beside the build: temporary files may lie in memory.
+/// A temporary folder in the build directory, because the system's may be a tmpfs.
 pub(crate) fn scratch() -> BenchResult<tempfile::TempDir> {
     Ok(tempfile::Builder::new().prefix("bench-").tempdir_in(env!("CARGO_TARGET_TMPDIR"))?)
 }

@@ -1,4 +1,4 @@
-//! Programs and libraries of the distribution that ours are compared with: installed where that is allowed.
+//! Finds the distribution's packages used as baselines, and installs them if permitted.
 
 use std::{
     path::PathBuf,
@@ -7,12 +7,12 @@ use std::{
 
 use super::BenchResult;
 
-/// Finds a program, installing its package if need be.
+/// Finds a program, installing its package if needed.
 pub(crate) fn program(name: &str, package: &str) -> BenchResult<PathBuf> {
     find_or_install(package, || find(name))
 }
 
-/// What `find` finds of a package, which is installed if need be.
+/// Returns the result of `find`, installing the package if needed.
 pub(crate) fn find_or_install<T>(package: &str, find: impl Fn() -> Option<T>) -> BenchResult<T> {
     let missing = || format!("it is not installed; type: sudo apt-get install {package}").into();
     find().or_else(|| install(package).and_then(|()| find())).ok_or_else(missing)
@@ -30,7 +30,7 @@ fn install(package: &str) -> Option<()> {
     }
     let mut command = Command::new("apt-get");
     command.args(["install", "-y", "-qq", "--no-install-recommends", package]);
-    // installing it must not start it
+    // do not start the service on install
     command.env("DEBIAN_FRONTEND", "noninteractive").env("RUNLEVEL", "1");
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     command.status().ok().filter(std::process::ExitStatus::success).map(drop)

@@ -1,4 +1,4 @@
-//! Processes that are measured, and what the kernel tells of them.
+//! Server processes and their resource usage.
 
 use std::{
     fs::{self, OpenOptions},
@@ -18,19 +18,19 @@ use nix::{
 
 use super::BenchResult;
 
-/// Ports that are handed out. They lie below those the kernel gives to outgoing connections, which would otherwise take
-/// the port of a server that is down for a moment.
+/// Server ports. They are below the ephemeral range, so that no outgoing connection takes the port of a restarting
+/// server.
 const PORTS: std::ops::Range<u16> = 20_000..24_000;
-/// How long a server may take to come up.
+/// Startup timeout.
 const START: Duration = Duration::from_secs(30);
-/// How often it is asked whether it has.
-const LOOK: Duration = Duration::from_millis(5);
-/// How `/proc` counts processor time: a constant of Linux towards programs.
+/// Poll interval during startup.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// The unit of CPU time in `/proc`, fixed by the Linux ABI.
 const TICK_MS: f64 = 10.0;
 /// Lines of a log that are shown when its server failed.
 const LOG_LINES_SHOWN: usize = 10;
 
-/// A server that can be started again and again. It ends with this.
+/// A restartable server, stopped on drop.
 #[derive(Debug)]
 pub(crate) struct Server {
     pub(crate) addr: SocketAddr,
@@ -40,14 +40,14 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// One that says what is wrong in the file `log`. It does not run yet.
+    /// Defines a server that logs to `log`, without starting it.
     pub(crate) fn new(addr: SocketAddr, mut command: Command, log: &Path) -> BenchResult<Self> {
         let file = OpenOptions::new().create(true).append(true).open(log)?;
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(file);
         Ok(Self { addr, command, log: log.to_owned(), child: None })
     }
 
-    /// A `vsd serve` that keeps everything in `dir`; `args` say how it begins.
+    /// A `vsd serve` with its data in `dir` and additional `args`.
     pub(crate) fn vsd(dir: &Path, args: &[&str]) -> BenchResult<Self> {
         fs::create_dir_all(dir)?;
         let addr = free_addr()?;
@@ -57,7 +57,7 @@ impl Server {
         Self::new(addr, command, &dir.join("log"))
     }
 
-    /// Starts it, once it has ended if it ran before.
+    /// Starts the server, after any previous process has exited.
     pub(crate) fn start(&mut self) -> BenchResult<()> {
         self.await_end()?;
         self.child = Some(self.command.spawn()?);
@@ -90,19 +90,19 @@ impl Server {
         await_listening(self.addr).map_err(|error| self.failed(&error.to_string()))
     }
 
-    /// Waits until a `vsd` serves everybody, which is later than it listens.
+    /// Waits until `vsd` is ready, not just listening.
     pub(crate) fn await_ready(&mut self) -> BenchResult<()> {
         let began = Instant::now();
         while !is_ready(self.addr) {
             if self.has_ended()? || began.elapsed() > START {
                 return Err(self.failed("vsd does not become ready"));
             }
-            thread::sleep(LOOK);
+            thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
 
-    /// What to say of a server that does not do as it should.
+    /// Builds the error for a failed server.
     pub(crate) fn failed(&self, what: &str) -> Box<dyn std::error::Error + Send + Sync> {
         let log = fs::read_to_string(&self.log).unwrap_or_default();
         let lines: Vec<_> = log.lines().collect();
@@ -112,13 +112,13 @@ impl Server {
 }
 
 impl Drop for Server {
-    /// By a signal that takes its children along, if it takes it.
+    /// Uses a signal that lets the server stop its children.
     fn drop(&mut self) {
         if let Some(child) = &mut self.child {
             let _ = kill(Pid::from_raw(i32::try_from(child.id()).unwrap_or(i32::MAX)), Signal::SIGTERM);
             let began = Instant::now();
             while matches!(child.try_wait(), Ok(None)) && began.elapsed() < START {
-                thread::sleep(LOOK);
+                thread::sleep(POLL_INTERVAL);
             }
             let _ = child.kill();
             let _ = child.wait();
@@ -126,11 +126,11 @@ impl Drop for Server {
     }
 }
 
-/// An address that nobody listens on now, and that was not handed out before.
+/// A free address that was not returned before.
 pub(crate) fn free_addr() -> BenchResult<SocketAddr> {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     let count = PORTS.end - PORTS.start;
-    // benches that run at the same time begin elsewhere
+    // concurrent benchmarks start at different ports
     let begin = u16::try_from(std::process::id() % u32::from(count))?;
     for _ in 0..count {
         let port = PORTS.start + (begin + NEXT.fetch_add(1, Relaxed)) % count;
@@ -149,12 +149,12 @@ pub(crate) fn await_listening(addr: SocketAddr) -> BenchResult<()> {
             Err(error) if error.kind() != ErrorKind::ConnectionRefused || began.elapsed() > START => {
                 return Err(format!("no answer from {addr}: {error}").into());
             }
-            Err(_) => thread::sleep(LOOK),
+            Err(_) => thread::sleep(POLL_INTERVAL),
         }
     }
 }
 
-/// What `/metrics` of a `vsd` says of something that has one value.
+/// Reads a single-valued metric from `/metrics`.
 pub(crate) fn metric(addr: SocketAddr, name: &str) -> BenchResult<f64> {
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(START))?;
@@ -162,7 +162,7 @@ pub(crate) fn metric(addr: SocketAddr, name: &str) -> BenchResult<f64> {
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
     let value = answer.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
-    Ok(value.ok_or_else(|| format!("{addr} tells no {name}"))?.trim().parse()?)
+    Ok(value.ok_or_else(|| format!("{addr} has no metric {name}"))?.trim().parse()?)
 }
 
 fn is_ready(addr: SocketAddr) -> bool {
@@ -177,7 +177,7 @@ fn is_ready(addr: SocketAddr) -> bool {
     ask().unwrap_or(false)
 }
 
-/// Processor time that processes, and those of their children that they keep, have spent.
+/// CPU time of the processes and their live children.
 pub(crate) fn cpu_time_ms(servers: &[u32]) -> BenchResult<f64> {
     let mut spent = 0.0;
     for entry in fs::read_dir("/proc")? {
@@ -192,12 +192,12 @@ pub(crate) fn cpu_time_ms(servers: &[u32]) -> BenchResult<f64> {
     Ok(spent)
 }
 
-/// Bytes that a process had the kernel write to disks.
+/// Bytes that a process wrote to disk.
 pub(crate) fn written_bytes(pid: u32) -> BenchResult<f64> {
     figure(&format!("/proc/{pid}/io"), "write_bytes:")
 }
 
-/// Megabytes of memory that a process has.
+/// Resident memory of a process in MB.
 pub(crate) fn resident_mb(pid: u32) -> BenchResult<f64> {
     Ok(figure(&format!("/proc/{pid}/status"), "VmRSS:")? * 1024.0 / 1e6)
 }

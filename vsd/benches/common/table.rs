@@ -1,4 +1,4 @@
-//! Figures in rounds, and what they come to.
+//! Samples, statistics and the result table.
 
 use std::{
     io::Write,
@@ -10,12 +10,12 @@ use serde_json::{Value, json};
 
 use super::BenchResult;
 
-/// What a ratio, or a figure without a peer, should come to.
+/// The target for a ratio, or for a value without a peer.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Target {
     AtLeast(f64),
     AtMost(f64),
-    /// Our own figure, whatever the peer's is.
+    /// An absolute limit, independent of the peer.
     OursAtMost(f64),
 }
 
@@ -36,7 +36,7 @@ impl Target {
     }
 }
 
-/// Figures of one kind, one a round.
+/// One sample per round.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Samples(Vec<f64>);
 
@@ -59,7 +59,7 @@ impl Samples {
         self.0.len()
     }
 
-    /// All of them, from the least on.
+    /// All samples in ascending order.
     pub(crate) fn list(&self) -> String {
         self.sorted().iter().map(|figure| format!("{figure:.0}")).collect::<Vec<_>>().join(" ")
     }
@@ -70,7 +70,7 @@ impl Samples {
         sorted
     }
 
-    /// The figure that so many percent of them do not exceed.
+    /// The given percentile.
     pub(crate) fn percentile(&self, percent: usize) -> f64 {
         let sorted = self.sorted();
         let rank = (sorted.len() * percent).div_ceil(100);
@@ -82,12 +82,12 @@ impl Samples {
         (fold(f64::INFINITY, f64::min), fold(f64::NEG_INFINITY, f64::max))
     }
 
-    /// Their mean, as one figure.
+    /// The mean, as a single sample.
     pub(crate) fn mean(&self) -> Self {
         Self(vec![self.0.iter().sum::<f64>() / self.0.len() as f64])
     }
 
-    /// Round by round, these by those.
+    /// The ratio for each round.
     fn ratios_to(&self, others: &Self) -> Self {
         Self(self.0.iter().zip(&others.0).map(|(own, other)| own / other).collect())
     }
@@ -110,7 +110,7 @@ pub(crate) struct Row<'a> {
     pub(crate) target: Option<Target>,
 }
 
-/// What was measured; each line is shown as soon as it is there.
+/// The results. Each row is printed when it is added.
 #[derive(Debug)]
 pub(crate) struct Table {
     rows: Vec<Value>,
@@ -150,9 +150,9 @@ impl Table {
         }));
     }
 
-    /// The last word, and the file for machines.
+    /// Prints the summary and writes the JSON file.
     pub(crate) fn close(self, json: Option<&Path>) -> BenchResult<()> {
-        let note = if self.is_quick { " (a quick look: the figures mean nothing)" } else { "" };
+        let note = if self.is_quick { " (smoke test: the results are not meaningful)" } else { "" };
         print_line(&format!("{} targets missed{note}", self.missed));
         if let Some(file) = json {
             let all = json!({ "quick": self.is_quick, "missed": self.missed, "rows": self.rows });
@@ -162,29 +162,29 @@ impl Table {
     }
 }
 
-/// A figure as precise as its size is worth.
+/// Formats a value with a precision that suits its magnitude.
 fn shown(figure: f64) -> String {
     if figure.abs() < 10.0 { format!("{figure:.2}") } else { format!("{figure:.1}") }
 }
 
-/// A line on standard output; one that nobody reads is no error.
+/// Prints a line, ignoring a closed standard output.
 pub(crate) fn print_line(line: &str) {
     let _ = writeln!(std::io::stdout().lock(), "{}", line.trim_end());
 }
 
-/// MB a second.
+/// Throughput in MB/s.
 pub(crate) fn mb_per_s(bytes: usize, took: Duration) -> f64 {
     bytes as f64 / 1e6 / took.as_secs_f64()
 }
 
-/// How long something takes, and what it gives.
+/// Times a call and also returns its result.
 pub(crate) fn timed<T>(run: impl FnOnce() -> T) -> (T, Duration) {
     let began = Instant::now();
     let done = run();
     (done, began.elapsed())
 }
 
-/// Runs all of them in every round, each as the first in its turn.
+/// Runs all candidates in every round, rotating which goes first.
 pub(crate) fn run_round_robin<T>(
     rounds: usize,
     runs: &mut [&mut dyn FnMut(usize) -> BenchResult<T>],
@@ -200,7 +200,7 @@ pub(crate) fn run_round_robin<T>(
     Ok(figures)
 }
 
-/// Runs ours and its peer in turns, each first in every other round.
+/// Runs ours and the peer in every round, alternating which goes first.
 pub(crate) fn run_alternating(
     rounds: usize,
     mut ours: impl FnMut(usize) -> BenchResult<f64>,

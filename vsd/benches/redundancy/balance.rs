@@ -1,4 +1,4 @@
-//! How evenly equal nodes fill, by the places that are computed: nothing is stored.
+//! Balance of equally weighted nodes, from computed placement. Nothing is stored.
 
 use std::collections::BTreeMap;
 
@@ -56,10 +56,10 @@ pub(crate) fn equal(id: u64) -> LayoutNode {
     }
 }
 
-/// The groups of a video; another round's video has other names.
+/// The chunk groups of a video, with different hashes in each round.
 pub(crate) fn groups(round: u64, scheme: Scheme) -> Vec<ChunkGroup> {
     let chunk = |nth: u64| {
-        // as the last chunk of each segment is, every third one is shorter
+        // every third chunk is shorter, like the last one of a segment
         let bytes = if nth % 3 == 2 { CHUNK_BYTES / 2 } else { CHUNK_BYTES };
         let hash = Hash::of(&[round.to_be_bytes(), nth.to_be_bytes()].concat());
         ChunkRef { hash, bytes: u32::try_from(bytes).unwrap_or(u32::MAX) }

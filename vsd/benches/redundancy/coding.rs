@@ -1,7 +1,7 @@
-//! Parity of stripes, and two lost members of them, beside ISA-L: 2 MiB chunks, one thread.
+//! Stripe encoding and reconstruction of two members, compared with ISA-L: 2 MiB chunks, one thread.
 //!
-//! One stripe again and again stays in a processor's large cache, as chunks do that have just come; several in turn come
-//! from memory. What counts is the thread's processor time: nobody waits for anything, and a busy machine changes nothing.
+//! A single stripe stays in the CPU cache, like freshly received chunks; several stripes come from memory. Thread CPU
+//! time is measured, so other load does not matter.
 
 use std::time::Duration;
 
@@ -27,14 +27,14 @@ use crate::{
 /// Stripes that are coded in turn: 10 MiB each, with all members.
 const PLACES: [(usize, &str); 2] = [(1, "in cache"), (12, "in memory")];
 const TARGET: Target = Target::AtLeast(0.6);
-/// The members that are lost: data, which costs more than parity.
+/// The lost members. Data costs more to rebuild than parity.
 const LOST: [usize; STRIPE_PARITY] = [0, 1];
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let isal = match Isal::open(STRIPE_DATA, STRIPE_PARITY) {
         Ok(isal) => Some(isal),
         Err(why) => {
-            print_line(&format!("ISA-L is not here to compare with: {why}"));
+            print_line(&format!("ISA-L is not available for comparison: {why}"));
             None
         }
     };
@@ -46,7 +46,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     Ok(())
 }
 
-/// Data, and parity as either side computes it.
+/// Data, and the parity of each implementation.
 #[derive(Clone)]
 struct Stripe {
     data: Vec<Vec<u8>>,
@@ -63,7 +63,7 @@ impl Stripe {
         Ok(Self { parity: stripe::encode(&data), peer_parity, data })
     }
 
-    /// All members, without those that are lost.
+    /// The surviving members.
     fn left<'a>(&'a self, parity: &'a [Vec<u8>]) -> Vec<Option<&'a Vec<u8>>> {
         let all = self.data.iter().chain(parity).enumerate();
         all.map(|(at, member)| (!LOST.contains(&at)).then_some(member)).collect()
@@ -72,7 +72,7 @@ impl Stripe {
     fn check(&self, results: &[Vec<u8>]) -> BenchResult<()> {
         match LOST.iter().zip(results).all(|(at, result)| *result == self.data[*at]) {
             true => Ok(()),
-            false => Err("what was rebuilt is not what was lost".into()),
+            false => Err("the rebuilt data differs from the original".into()),
         }
     }
 }
@@ -136,7 +136,7 @@ fn compare(
     Ok(())
 }
 
-/// Codes one stripe after the other for so long: MB of their data a second.
+/// Codes stripes for `seconds`. Returns MB/s of data.
 fn rate(seconds: f64, code: &mut impl FnMut(usize) -> BenchResult<()>) -> BenchResult<f64> {
     let began = spent()?;
     let mut stripes = 0;
@@ -147,7 +147,7 @@ fn rate(seconds: f64, code: &mut impl FnMut(usize) -> BenchResult<()>) -> BenchR
     Ok(mb_per_s(stripes * STRIPE_DATA * CHUNK_BYTES, spent()? - began))
 }
 
-/// Processor time of this thread.
+/// CPU time of this thread.
 fn spent() -> BenchResult<Duration> {
     let usage = getrusage(UsageWho::RUSAGE_THREAD)?;
     let us = usage.user_time().num_microseconds() + usage.system_time().num_microseconds();

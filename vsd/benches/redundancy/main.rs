@@ -1,9 +1,8 @@
-//! What it costs that nothing is lost: coding beside ISA-L, bytes on disks for each byte of video, uploads beside the disk,
-//! how even nodes fill, the repair of a dead node while somebody watches, what moves when nodes come and go, and when disks
-//! have their space back.
+//! Benchmarks redundancy: erasure coding, space overhead, uploads, balance, repair during playback, rebalancing and
+//! space reclamation.
 //!
-//! As in `benches/store`, no time stands alone: ours and its peer take turns, and what counts is the median of their ratios.
-//! Nodes are real `vsd serve`, videos are real and go in by `vsctl`, and the one who watches is `vsplay`.
+//! As in `benches/store`, ours and the peer alternate, and the result is the median ratio. It uses real videos and the
+//! real `vsd serve`, `vsctl` and `vsplay`.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -29,24 +28,24 @@ use crate::common::{BenchResult, Options, table::Table};
 /// Bytes of an ordinary chunk.
 const CHUNK_BYTES: usize = vs_core::limit::CHUNK_BYTES_MAX;
 
-/// How much is measured.
+/// The size of a run.
 #[derive(Clone, Copy, Debug)]
 struct Effort {
-    /// Of what takes no cluster.
+    /// Rounds of the parts that need no cluster.
     rounds: usize,
     /// How long a round of coding takes.
     coding_s: f64,
-    /// Of uploads.
+    /// Upload rounds.
     uploads: usize,
     /// Length of a large video, at 20 Mbit/s.
     large_video_s: u32,
-    /// How much shorter than they should be the videos are whose space is measured.
+    /// Divides the length of the videos in the space benchmark.
     video_divisor: u32,
-    /// Of repairs, and of nodes that are added, each in a cluster of its own; and of videos that are demoted and purged.
+    /// Rounds of repair and node addition (each in a new cluster), and of demotion and purge.
     repairs: usize,
     /// Large videos that are repaired or moved.
     library_videos: usize,
-    /// For how long chunks are read before a node dies or comes.
+    /// Duration of baseline reads before a node fails or joins.
     baseline_s: u32,
     /// Length of the video that is watched.
     watched_s: u32,
@@ -75,7 +74,7 @@ const QUICK: Effort = Effort {
     watched_s: 30,
 };
 
-/// What every part of the bench works with.
+/// State shared by all parts of the benchmark.
 struct BenchContext<'a> {
     table: Table,
     runtime: &'a Runtime,

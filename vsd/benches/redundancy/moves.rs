@@ -1,7 +1,7 @@
-//! What moves when nodes come and go, beside the part of the nodes that came or went: by the tables alone, and of real videos
-//! when a fourth node joins three. Meanwhile others read, at the rate that moves have by default.
+//! Data moved when nodes join or leave, relative to their share: computed from slot tables, and measured when a fourth
+//! node joins three, under read load and at the default move rate.
 //!
-//! What was moved is what the leader counts. When it was over is seen from outside, every tenth of a second.
+//! Moved bytes come from the leader's counter. Completion is polled every 100 ms.
 
 use std::{
     thread,
@@ -25,7 +25,7 @@ use crate::{
     upload::LARGE_MBIT_S,
 };
 
-/// Nodes before and after, and the schemes that both have room for.
+/// Node counts before and after, and the schemes that fit both.
 const CHANGES: [(u64, u64, &[Scheme]); 4] = [
     (3, 4, &[Scheme::REPLICATED]),
     (5, 6, &[Scheme::REPLICATED, Scheme::ERASURE_CODED]),
@@ -36,9 +36,9 @@ const TARGET: Target = Target::AtMost(1.15);
 const PLANNED_TARGET: Target = Target::AtMost(1.1);
 const QUIET_TARGET: Target = Target::AtMost(2.0);
 const NODES: usize = 3;
-const LOOK: Duration = Duration::from_millis(100);
-/// How long it may take until everything is moved.
-const PATIENCE: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Time limit for all moves.
+const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 struct Figures {
@@ -52,7 +52,7 @@ struct Figures {
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     for (before, after, schemes) in CHANGES {
-        schemes.iter().for_each(|scheme| by_the_tables(lab, before, after, *scheme));
+        schemes.iter().for_each(|scheme| computed_moves(lab, before, after, *scheme));
     }
     let mut figures = Figures::default();
     for _ in 0..lab.effort.repairs {
@@ -61,14 +61,14 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let Figures { moved_mb, planned_mb, ideal_mb, took_s, quiet_p99_ms, moving_p99_ms } = &figures;
     let mut row = |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
     row("a real fourth node, replicate(3)", "MB", moved_mb, Some(("a fourth", ideal_mb)), Some(TARGET));
-    row("  … beside its plan", "MB", moved_mb, Some(("layout plan", planned_mb)), Some(PLANNED_TARGET));
+    row("  … compared with the plan", "MB", moved_mb, Some(("layout plan", planned_mb)), Some(PLANNED_TARGET));
     row("  … from its start to the last byte", "s", took_s, None, None);
     row("  … chunk GET p99", "ms", moving_p99_ms, Some(("before", quiet_p99_ms)), Some(QUIET_TARGET));
     reclaimed::measure(lab)
 }
 
-/// Each round has other chunks.
-fn by_the_tables(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: Scheme) {
+/// Computes the moves from slot tables, with different chunks in each round.
+fn computed_moves(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: Scheme) {
     let old = placement::compute_layout(Epoch(1), None, (1..=before).map(equal).collect());
     let new = placement::compute_layout(Epoch(2), Some(&old), (1..=after).map(equal).collect());
     let (mut ours, mut ideal) = (Samples::default(), Samples::default());
@@ -91,7 +91,7 @@ fn by_the_tables(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: Sc
     });
 }
 
-/// A node joins three that hold videos, while somebody reads.
+/// Adds a fourth node under read load.
 fn grow(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
     let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
     let mut nodes = BenchCluster::start(lab, "moves", NODES)?;
@@ -121,9 +121,9 @@ fn grow(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
     Ok(())
 }
 
-/// When the first byte was moved, and when the node of this address had its share of everything by a later epoch.
+/// Returns when the first byte moved, and when the new node had its full share in a later epoch.
 fn await_moved(nodes: &BenchCluster, addr: &str, epoch: Option<u64>) -> BenchResult<(Instant, Instant)> {
-    // it is one of them before it is asked about
+    // the node must be a member before it is queried
     nodes.tools.vsctl(&["node", "add", addr, "--no-wait"])?;
     let began = Instant::now();
     let (mut first, mut last) = (None, (began, 0.0));
@@ -138,10 +138,10 @@ fn await_moved(nodes: &BenchCluster, addr: &str, epoch: Option<u64>) -> BenchRes
         if let Some(first) = first.filter(|_| is_placed && now["assets_behind"] == 0) {
             return Ok((first, last.0));
         }
-        if began.elapsed() > PATIENCE {
+        if began.elapsed() > TIME_LIMIT {
             return Err(format!("not everything was moved: {now}").into());
         }
-        thread::sleep(LOOK);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 

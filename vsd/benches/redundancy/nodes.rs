@@ -1,4 +1,4 @@
-//! Real `vsd serve` that make one cluster, and what they hold.
+//! A cluster of `vsd serve` processes and its disk usage.
 
 use std::{
     fs,
@@ -20,10 +20,10 @@ use crate::{
     tools::{Tools, Video},
 };
 
-/// How long the nodes may take to be a cluster, and until what was uploaded lies where it should.
-const PATIENCE: Duration = Duration::from_secs(120);
-const LOOK: Duration = Duration::from_millis(100);
-/// What `st_blocks` counts in, whatever the file system's own blocks are.
+/// Time limit for forming the cluster, and for placing an upload.
+const TIME_LIMIT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The unit of `st_blocks`, independent of the file system.
 const STAT_BLOCK_BYTES: u64 = 512;
 
 pub(crate) struct BenchCluster {
@@ -32,19 +32,19 @@ pub(crate) struct BenchCluster {
     pub(crate) tools: Tools,
 }
 
-/// What all nodes that run hold.
+/// Usage summed over all running nodes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct StoredBytes {
-    /// Of chunks alone.
+    /// Chunk payload.
     pub(crate) bytes: f64,
-    /// Of the files they are in.
+    /// Size of the superblock files.
     pub(crate) file_bytes: f64,
-    /// Of the disk that those take: holes do not count.
+    /// Allocated disk space, without holes.
     pub(crate) disk_bytes: f64,
 }
 
 impl BenchCluster {
-    /// Begins a cluster, in a folder of this name, and waits until all of it votes and stores.
+    /// Starts a cluster in the named folder, and waits until its nodes vote and store.
     pub(crate) fn start(lab: &BenchContext<'_>, name: &str, count: usize) -> BenchResult<Self> {
         let root = lab.root.join(name);
         let dirs: Vec<_> = (1..=count).map(|nth| root.join(format!("n{nth}"))).collect();
@@ -62,11 +62,11 @@ impl BenchCluster {
         let endpoints = servers.iter().map(|server| server.addr.to_string()).collect::<Vec<_>>().join(",");
         let nodes = Self { servers, dirs, tools: Tools::new(&root.join("home"), endpoints)? };
         let is_whole = |node: &&Value| node["weight"].as_f64() > Some(0.0) && node["voter"] == true;
-        wait_until("the nodes to be one cluster", || Ok(nodes.listed()?.iter().filter(is_whole).count() == count))?;
+        wait_until("the cluster to form", || Ok(nodes.listed()?.iter().filter(is_whole).count() == count))?;
         Ok(nodes)
     }
 
-    /// Starts one more, which joins and takes its share; its address.
+    /// Adds a node and returns its address.
     pub(crate) fn add(&mut self) -> BenchResult<String> {
         let dir = self.dirs[0].with_file_name(format!("n{}", self.dirs.len() + 1));
         let mut server = Server::vsd(&dir, &["--join", &self.servers[0].addr.to_string()])?;
@@ -80,7 +80,7 @@ impl BenchCluster {
     /// Bytes that any leader has moved so far.
     pub(crate) fn moved_bytes(&self) -> f64 {
         let moved = |(server, _): (&Server, &PathBuf)| metric(server.addr, "vsd_moved_bytes_total{kind=\"move\"}");
-        // a node that has moved nothing tells nothing
+        // the metric is absent until a node has moved something
         self.running().map(moved).filter_map(Result::ok).sum()
     }
 
@@ -97,7 +97,7 @@ impl BenchCluster {
         self.servers.iter().map(|server| server.addr.to_string()).collect()
     }
 
-    /// Ends one that does not lead, as a power cut would.
+    /// Kills a follower.
     pub(crate) fn kill_follower(&mut self) -> BenchResult<()> {
         let listed = self.listed()?;
         let leads = |server: &Server| {
@@ -119,7 +119,7 @@ impl BenchCluster {
         let (mut file_bytes, mut blocks) = (0, 0);
         for (_, dir) in self.running() {
             for file in fs::read_dir(dir.join("data").join("chunks"))? {
-                // one that was compacted meanwhile is gone
+                // compaction may have removed the file
                 let Ok(file) = file?.metadata() else { continue };
                 file_bytes += file.len();
                 blocks += file.blocks();
@@ -129,12 +129,12 @@ impl BenchCluster {
         Ok(StoredBytes { bytes: self.chunk_bytes()?.iter().sum(), file_bytes: file_bytes as f64, disk_bytes })
     }
 
-    /// Bytes that all running nodes together had the kernel write to disks.
+    /// Bytes that all running nodes wrote to disk.
     pub(crate) fn written_bytes(&self) -> BenchResult<f64> {
         self.running().map(|(server, _)| written_bytes(server.pid())).sum()
     }
 
-    /// The video once every member of it is where it should be, and what the nodes hold then.
+    /// Waits until the video is fully placed. Returns it and the disk usage.
     pub(crate) fn wait_until_stored(&self, id: &str) -> BenchResult<(Video, StoredBytes)> {
         let mut whole = None;
         wait_until("every copy to be stored", || {
@@ -146,7 +146,7 @@ impl BenchCluster {
 }
 
 impl Drop for BenchCluster {
-    /// At once: nobody wants their data.
+    /// Kills the nodes, since their data is not needed.
     fn drop(&mut self) {
         for server in self.servers.iter().filter(|server| server.pid() > 0) {
             let _ = server.signal(Signal::SIGKILL);
@@ -158,15 +158,15 @@ impl Drop for BenchCluster {
     }
 }
 
-/// Looks until something is so.
-pub(crate) fn wait_until(what: &str, mut is_so: impl FnMut() -> BenchResult<bool>) -> BenchResult<()> {
+/// Polls until the condition holds.
+pub(crate) fn wait_until(what: &str, mut condition: impl FnMut() -> BenchResult<bool>) -> BenchResult<()> {
     let began = Instant::now();
     loop {
-        match is_so() {
+        match condition() {
             Ok(true) => return Ok(()),
-            Err(error) if began.elapsed() > PATIENCE => return Err(error),
-            Ok(false) if began.elapsed() > PATIENCE => return Err(format!("waited in vain for {what}").into()),
-            Ok(false) | Err(_) => thread::sleep(LOOK),
+            Err(error) if began.elapsed() > TIME_LIMIT => return Err(error),
+            Ok(false) if began.elapsed() > TIME_LIMIT => return Err(format!("timed out waiting for {what}").into()),
+            Ok(false) | Err(_) => thread::sleep(POLL_INTERVAL),
         }
     }
 }

@@ -1,6 +1,6 @@
-//! Somebody who reads chunks all the time, at a pace that players would have, and notes how long each takes.
+//! Background chunk reads at the rate of players, with their latencies.
 //!
-//! The next read begins when it is time for it, whether or not the last one is over: waiting would hide what is slow.
+//! The load is open-loop: reads start on schedule, which avoids coordinated omission.
 
 use std::{
     sync::Arc,
@@ -21,13 +21,13 @@ use vs_core::manifest::{ChunkRef, Part};
 
 use crate::common::{BenchResult, table::Samples};
 
-/// From one read to the next: 40 MB a second, as some eighty players of 4 Mbit/s read.
+/// Gives 40 MB/s, or about eighty players at 4 Mbit/s.
 const READ_INTERVAL: Duration = Duration::from_millis(50);
-const ANSWER: Duration = Duration::from_secs(10);
-/// By so many chunks one goes on, so that neighbours are not read one after the other.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// Step between chunks, to avoid sequential reads.
 const STRIDE: usize = 17;
 
-/// A read, when it was begun and how long it took.
+/// Start time and latency of a read.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Read {
     pub(crate) began: Instant,
@@ -39,7 +39,7 @@ pub(crate) struct Reader {
     reading: JoinHandle<BenchResult<Vec<Read>>>,
 }
 
-/// What is read.
+/// The chunks to read.
 struct ChunkSet {
     chunks: Vec<(usize, ChunkRef)>,
     parts: Vec<(VideoManifest, Part)>,
@@ -49,19 +49,19 @@ struct ChunkSet {
 impl Reader {
     /// Begins to read the chunks of these videos.
     pub(crate) fn start(runtime: &Runtime, addrs: Vec<String>, videos: &[String]) -> BenchResult<Self> {
-        let shelf = Arc::new(runtime.block_on(ChunkSet::of(&FailoverClient::new(addrs), videos))?);
+        let chunk_set = Arc::new(runtime.block_on(ChunkSet::of(&FailoverClient::new(addrs), videos))?);
         let stop = CancellationToken::new();
-        Ok(Self { stop: stop.clone(), reading: runtime.spawn(read(shelf, stop)) })
+        Ok(Self { stop: stop.clone(), reading: runtime.spawn(read(chunk_set, stop)) })
     }
 
-    /// All reads, once none is under way.
+    /// Waits for reads in flight, and returns all reads.
     pub(crate) fn stop(self, runtime: &Runtime) -> BenchResult<Vec<Read>> {
         self.stop.cancel();
         runtime.block_on(self.reading)?
     }
 }
 
-/// The milliseconds that 99 of 100 reads begun in between took at most.
+/// The p99 latency of the reads started in the interval.
 pub(crate) fn p99_ms(reads: &[Read], from: Instant, to: Instant) -> f64 {
     let within = reads.iter().filter(|read| (from..to).contains(&read.began));
     within.map(|read| read.took_ms).collect::<Samples>().percentile(99)
@@ -71,7 +71,7 @@ impl ChunkSet {
     async fn of(reach: &FailoverClient, videos: &[String]) -> BenchResult<Self> {
         let (mut chunks, mut parts) = (Vec::new(), Vec::new());
         for video in videos {
-            let video = VideoManifest::load_from(reach, video, false, ANSWER).await?;
+            let video = VideoManifest::load_from(reach, video, false, REQUEST_TIMEOUT).await?;
             for track in &video.tracks {
                 for no in 0..u32::try_from(track.parts.len())? {
                     let part = video.part(track, no).await?;
@@ -93,15 +93,15 @@ impl ChunkSet {
     }
 }
 
-async fn read(shelf: Arc<ChunkSet>, stop: CancellationToken) -> BenchResult<Vec<Read>> {
+async fn read(chunk_set: Arc<ChunkSet>, stop: CancellationToken) -> BenchResult<Vec<Read>> {
     let mut ticks = interval(READ_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Burst);
-    let mut under_way = JoinSet::new();
+    let mut in_flight = JoinSet::new();
     let mut nth = 0;
     while stop.run_until_cancelled(ticks.tick()).await.is_some() {
-        let shelf = Arc::clone(&shelf);
-        under_way.spawn(async move { shelf.read(nth).await });
+        let chunk_set = Arc::clone(&chunk_set);
+        in_flight.spawn(async move { chunk_set.read(nth).await });
         nth += 1;
     }
-    under_way.join_all().await.into_iter().collect()
+    in_flight.join_all().await.into_iter().collect()
 }

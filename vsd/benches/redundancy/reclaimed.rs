@@ -1,7 +1,6 @@
-//! Disk that nodes give back once a video is kept as stripes instead of copies, and once it is purged, beside what its chunks
-//! took; and how long it takes from the order to the last byte.
+//! Disk space reclaimed after a video is erasure-coded or purged, relative to its chunk bytes, and how long that takes.
 //!
-//! `drop.delay` is as short as it can be: what is left is what the nodes need, however long they are told to wait.
+//! `drop.delay` is at its minimum, so the time is mostly the nodes' own work.
 
 use std::{
     thread,
@@ -21,25 +20,25 @@ use crate::{
 
 const NODES: usize = 5;
 const DROP_DELAY: (&str, &str) = ("drop.delay", "1s");
-/// How old a video must be to be coded: it is now, or not yet.
+/// The minimum age for erasure coding, used to turn it on and off.
 const MIN_AGE: &str = "policy.min_age";
 const COLD: &str = "0s";
 const HOT: &str = "24h";
 const CODED: &str = "erasure(3+2)";
 /// Each record leaves the page with its header until its superblock is compacted.
 const TARGET: Target = Target::AtLeast(0.95);
-const LOOK: Duration = Duration::from_millis(100);
-/// As much of the chunks is gone when the last node has dropped its own.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The fraction of chunks that is gone once every node has deleted its replicas.
 const NEARLY: f64 = 0.99;
-/// Nothing more is given back for so long: that was all.
+/// Reclamation is complete after this long without progress.
 const SETTLE_TIME: Duration = Duration::from_secs(3);
 const TIMEOUT: Duration = Duration::from_secs(300);
 
-/// What an order gave back.
+/// Space reclaimed by a command.
 #[derive(Default)]
 struct Figures {
     freed_mb: Samples,
-    /// What chunks took that are gone.
+    /// Size of the deleted chunks.
     chunks_mb: Samples,
     took_s: Samples,
 }
@@ -63,7 +62,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let purge = || nodes.tools.vsctl(&["video", "purge", &id, "--yes"]).map(drop);
         measure_reclaim(&nodes, &mut purged, coded, purge, || Ok(Some(0.0)))?;
     }
-    for (what, figures) in [("given back by a video that went cold", &demoted), ("given back by a purge", &purged)] {
+    for (what, figures) in [("reclaimed by erasure coding", &demoted), ("reclaimed by a purge", &purged)] {
         let Figures { freed_mb, chunks_mb, took_s } = figures;
         let peer = Some(("its chunks", chunks_mb));
         lab.table.row(&Row { what, unit: "MB", ours: freed_mb, peer, target: Some(TARGET) });
@@ -73,7 +72,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     Ok(())
 }
 
-/// Gives an order, and waits until all has come of it. The video takes `before` bytes, and those of `after` once it is so.
+/// Runs a command and waits until its space is reclaimed. `before` and `after` give the video's size.
 fn measure_reclaim(
     nodes: &BenchCluster,
     figures: &mut Figures,
@@ -99,9 +98,9 @@ fn measure_reclaim(
             break gone;
         }
         if began.elapsed() > TIMEOUT {
-            return Err(format!("of {full:?} too little was given back: {held:?}").into());
+            return Err(format!("too little space was reclaimed: from {full:?} to {held:?}").into());
         }
-        thread::sleep(LOOK);
+        thread::sleep(POLL_INTERVAL);
     };
     figures.freed_mb.push((full.disk_bytes - last.1) / 1e6);
     figures.chunks_mb.push(gone / 1e6);

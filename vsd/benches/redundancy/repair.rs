@@ -1,7 +1,7 @@
-//! One of five nodes dies for good, and the others make up for it while somebody watches a video and others read.
+//! Repair after the permanent loss of one of five nodes, during playback and reads.
 //!
-//! What is repaired is what the others hold more than before, asked of themselves every tenth of a second; how fast goes from
-//! the first byte to the last. The wait before, until the node is given up, is counted apart.
+//! Repaired bytes are the growth of the other nodes, polled every 100 ms. The rate is measured from the first byte to
+//! the last. The delay before repair starts is counted separately.
 
 use std::{
     fs, thread,
@@ -23,15 +23,15 @@ use crate::{
 };
 
 const NODES: usize = 5;
-/// What the cluster is told, before.
+/// Cluster settings for the run.
 const SETTINGS: [(&str, &str); 2] = [("repair.rate", "32MiB/s"), ("repair.grace", "1s")];
 const RATE_MB_S: f64 = (32 << 20) as f64 / 1e6;
 const WATCHED_MBIT_S: u32 = 4;
-const LOOK: Duration = Duration::from_millis(100);
-/// Nothing more has come for so long: it is over, if it is said so too.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Repair is complete after this long without progress, if the status agrees.
 const QUIET: Duration = Duration::from_secs(3);
-/// How long it may take in all.
-const PATIENCE: Duration = Duration::from_secs(600);
+/// Time limit for the repair.
+const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 struct Figures {
@@ -44,13 +44,13 @@ struct Figures {
     stalls: Samples,
 }
 
-/// How the repair of a node went.
+/// Measurements of one repair.
 struct Repair {
     killed: Instant,
-    /// When there was something of it, and when all.
+    /// Times of the first and last progress.
     first: Instant,
     last: Instant,
-    /// Between these two.
+    /// Bytes repaired between them.
     bytes: f64,
 }
 
@@ -97,7 +97,7 @@ fn round(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
     player.wait()?;
     let Repair { killed, first, last, bytes } = repair?;
     if is_played_out {
-        print_line("the video was over before the repair was: its stalls say too little");
+        print_line("playback ended before the repair: the stall count is incomplete");
     }
 
     figures.rate_mb_s.push(bytes / 1e6 / (last - first).as_secs_f64());
@@ -131,15 +131,15 @@ fn kill_and_await(nodes: &mut BenchCluster) -> BenchResult<Repair> {
         {
             return Ok(Repair { killed, first, last: last.0, bytes: last.1 - first_bytes });
         }
-        if killed.elapsed() > PATIENCE {
+        if killed.elapsed() > TIME_LIMIT {
             let status = nodes.tools.vsctl(&["repair", "status"])?;
             return Err(format!("the node was not repaired: {status}").into());
         }
-        thread::sleep(LOOK);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
-/// As the leader's last look at everything found it.
+/// Whether the leader's last scan found nothing to repair.
 fn is_whole(nodes: &BenchCluster) -> BenchResult<bool> {
     let mut status = Value::Null;
     wait_until("the state of the repair", || {

@@ -1,4 +1,4 @@
-//! Bytes that five nodes hold for each byte of video, beside what the cluster says of it.
+//! Stored bytes per video byte on five nodes, compared with the reported ratio.
 
 use crate::{
     BenchContext,
@@ -13,7 +13,7 @@ use crate::{
 
 const NODES: usize = 5;
 
-/// A video, and what it may cost.
+/// A video and its overhead target.
 struct Sample {
     mbit_s: u32,
     seconds: u32,
@@ -23,7 +23,7 @@ struct Sample {
 
 const COPIES: Option<Target> = Some(Target::OursAtMost(3.0));
 const CODED: Option<Target> = Some(Target::OursAtMost(1.75));
-/// The last two are shorter or thinner than coding is meant for: chunks in a stripe count as long as its longest.
+/// The last two are too short or too low in bitrate to code well: a stripe is padded to its longest chunk.
 const SAMPLES: [Sample; 6] = [
     Sample { mbit_s: 3, seconds: 100, redundancy: "replicate:3", target: COPIES },
     Sample { mbit_s: 3, seconds: 100, redundancy: "erasure", target: CODED },
@@ -43,13 +43,13 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let video = tools::make_video(lab.root, sample.mbit_s, seconds)?;
         let id = nodes.tools.upload(&video, sample.redundancy)?;
         let (video, held) = nodes.wait_until_stored(&id)?;
-        let of_film = |bytes: f64| Samples::from_iter([bytes / video.logical_bytes]);
+        let per_video_byte = |bytes: f64| Samples::from_iter([bytes / video.logical_bytes]);
         let what = format!("{}, {} Mbit/s, {} chunks", sample.redundancy, sample.mbit_s, video.chunks);
         lab.table.row(&Row {
             what: &what,
             unit: "x the video",
-            ours: &of_film(held.bytes - before.bytes),
-            peer: Some(("physical/logical, as it is said", &of_film(video.physical_bytes))),
+            ours: &per_video_byte(held.bytes - before.bytes),
+            peer: Some(("physical/logical, as reported", &per_video_byte(video.physical_bytes))),
             target: sample.target,
         });
         chunks += video.chunks;
@@ -57,7 +57,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     }
     let StoredBytes { bytes, file_bytes, .. } = before;
     let around = ((file_bytes - begin.file_bytes) / (bytes - begin.bytes) - 1.0) * 100.0;
-    print_line(&format!("  what superblocks have around their chunks: {around:.2} %"));
+    print_line(&format!("  superblock overhead: {around:.2} %"));
     let spread = Samples::from_iter([deviation_percent(&nodes.chunk_bytes()?)]);
     let what = format!("{chunks} real chunks on {NODES} nodes, both schemes");
     lab.table.row(&Row { what: &what, unit: "% deviation of mean", ours: &spread, peer: None, target: None });

@@ -1,4 +1,4 @@
-//! `vsctl` and `vsplay` as a person uses them, and the videos that they are given.
+//! Runs `vsctl` and `vsplay`, and generates test videos.
 
 use std::{
     fs::{self, OpenOptions},
@@ -11,16 +11,16 @@ use serde_json::Value;
 
 use crate::common::{BenchResult, package};
 
-/// Frames a second, and how many there are from one keyframe to the next.
+/// Frame rate and keyframe interval.
 const FRAME_RATE: u32 = 25;
 const KEYFRAME_FRAMES: &str = "50";
 const SOUND_KBIT_S: u32 = 128;
 
-/// The programs with a home and a cluster of their own.
+/// The tools, with their own home directory and cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct Tools {
     home: PathBuf,
-    /// Of the nodes, with commas in between.
+    /// Comma-separated node addresses.
     endpoints: String,
 }
 
@@ -32,7 +32,7 @@ pub(crate) struct Video {
     pub(crate) physical_bytes: f64,
     /// Data chunks.
     pub(crate) chunks: u64,
-    /// Whether every member of it is where it should be, as the nodes say.
+    /// Whether the nodes report every member in place.
     pub(crate) is_whole: bool,
 }
 
@@ -42,13 +42,13 @@ impl Tools {
         Ok(Self { home: home.to_owned(), endpoints })
     }
 
-    /// What `vsctl` answers, one JSON document.
+    /// Runs `vsctl` and parses its JSON output.
     pub(crate) fn vsctl(&self, args: &[&str]) -> BenchResult<Value> {
         let output = self.command("vsctl")?.args(args).args(["-o", "json"]).output()?;
         Ok(serde_json::from_slice(&output_of("vsctl", output)?)?)
     }
 
-    /// Uploads a video until it can be played, as content of its own although it was uploaded before; its id.
+    /// Uploads a video as new content and waits until it is playable. Returns its id.
     pub(crate) fn upload(&self, video: &Path, redundancy: &str) -> BenchResult<String> {
         make_different(video)?;
         let mut command = self.command("vsctl")?;
@@ -84,7 +84,7 @@ impl Tools {
     fn command(&self, name: &str) -> BenchResult<Command> {
         let program = Path::new(env!("CARGO_BIN_EXE_vsd")).with_file_name(name);
         if !program.is_file() {
-            return Err(format!("{} is not there; build it first, as `make bench` does", program.display()).into());
+            return Err(format!("{} is missing; build it first, as `make bench` does", program.display()).into());
         }
         let mut command = Command::new(program);
         command.env("HOME", &self.home).env("XDG_CONFIG_HOME", self.home.join("config"));
@@ -94,23 +94,23 @@ impl Tools {
     }
 }
 
-/// Ends the file with one more box that players skip. Its chunks are stored again, as those of every asset are.
+/// Appends a box that players skip, so that the upload is not deduplicated.
 fn make_different(video: &Path) -> BenchResult<()> {
     Ok(OpenOptions::new().append(true).open(video)?.write_all(b"\0\0\0\x08free")?)
 }
 
-/// What a program wrote, if it went well.
+/// The output of a program that succeeded.
 fn output_of(name: &str, output: std::process::Output) -> BenchResult<Vec<u8>> {
     match output.status.success() {
         true => Ok(output.stdout),
         false => {
-            let said = [&output.stdout[..], &output.stderr].concat();
-            Err(format!("{name} {}: {}", output.status, String::from_utf8_lossy(&said).trim()).into())
+            let printed = [&output.stdout[..], &output.stderr].concat();
+            Err(format!("{name} {}: {}", output.status, String::from_utf8_lossy(&printed).trim()).into())
         }
     }
 }
 
-/// A video of so many seconds at so many Mbit/s, with sound, whose tracks go in as they are. Made once for each `folder`.
+/// Generates a video with audio that needs no transcoding. Cached in `folder`.
 pub(crate) fn make_video(folder: &Path, mbit_s: u32, seconds: u32) -> BenchResult<PathBuf> {
     let path = folder.join(format!("{mbit_s}-mbit-{seconds}-s.mp4"));
     if path.exists() {

@@ -1,5 +1,4 @@
-//! A video of 100 MB into three nodes, three durable copies, beside the disk that they share writing and syncing as many bytes
-//! as they hold of it afterwards.
+//! Upload of a 100 MB video with three replicas, compared with writing and syncing the same bytes on the shared disk.
 
 use std::{
     cell::RefCell,
@@ -21,17 +20,17 @@ use crate::{
 
 const NODES: usize = 3;
 pub(crate) const LARGE_MBIT_S: u32 = 20;
-/// How many bytes the nodes give to one sync at most (DESIGN §9).
+/// The most bytes that a node writes per sync.
 const SYNC_BYTES: usize = 16 << 20;
 const TARGET: Target = Target::AtLeast(0.6);
 
-/// What the uploads came to, beside their speed.
+/// Upload results other than throughput.
 #[derive(Default)]
 struct Figures {
-    film_mb_s: Samples,
-    written_of_film: Samples,
-    written_of_held: Samples,
-    /// Of the last one.
+    video_mb_s: Samples,
+    written_per_video_byte: Samples,
+    written_per_stored_byte: Samples,
+    /// Bytes stored by the last upload.
     held_bytes: f64,
 }
 
@@ -39,7 +38,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
     let nodes = BenchCluster::start(lab, "upload", NODES)?;
     let figures = RefCell::new(Figures::default());
-    // as many bytes as the last upload left; the first is not counted, but tells how many that is
+    // the baseline writes as much as the last upload stored; a warm-up gives the first value
     upload(&nodes, &video, &mut figures.borrow_mut())?;
     let held_bytes = figures.take().held_bytes;
     let (ours, peer) = run_alternating(
@@ -53,29 +52,29 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let peer = Some(("3 plain writers, sync every 16 MiB", &peer));
     lab.table.row(&Row { what: &what, unit: "MB/s", ours: &ours, peer, target: Some(TARGET) });
     let mut alone = |what, unit, ours| lab.table.row(&Row { what, unit, ours, peer: None, target: None });
-    alone("  … bytes of the video", "MB/s", &figures.film_mb_s);
-    alone("  … given to the disk, a byte of the video", "bytes", &figures.written_of_film);
-    alone("  … given to the disk, a byte held", "bytes", &figures.written_of_held);
+    alone("  … bytes of the video", "MB/s", &figures.video_mb_s);
+    alone("  … disk writes per video byte", "bytes", &figures.written_per_video_byte);
+    alone("  … disk writes per stored byte", "bytes", &figures.written_per_stored_byte);
     Ok(())
 }
 
-/// MB a second of what the nodes hold of it afterwards.
+/// Returns MB/s of stored bytes.
 fn upload(nodes: &BenchCluster, video: &Path, figures: &mut Figures) -> BenchResult<f64> {
-    let film_bytes = std::fs::metadata(video)?.len() as f64;
+    let video_bytes = std::fs::metadata(video)?.len() as f64;
     let (before, written_before) = (nodes.stored_bytes()?, nodes.written_bytes()?);
     let began = Instant::now();
     let id = nodes.tools.upload(video, "replicate:3")?;
     let took_s = began.elapsed().as_secs_f64();
     let (_, after) = nodes.wait_until_stored(&id)?;
     let (held, written) = (after.bytes - before.bytes, nodes.written_bytes()? - written_before);
-    figures.film_mb_s.push(film_bytes / 1e6 / took_s);
-    figures.written_of_film.push(written / film_bytes);
-    figures.written_of_held.push(written / held);
+    figures.video_mb_s.push(video_bytes / 1e6 / took_s);
+    figures.written_per_video_byte.push(written / video_bytes);
+    figures.written_per_stored_byte.push(written / held);
     figures.held_bytes = held;
     Ok(held / 1e6 / took_s)
 }
 
-/// As many files at the same time as there are nodes, each with its share of the bytes.
+/// Writes the bytes in parallel, one file per node.
 fn plain(root: &Path, bytes: f64) -> BenchResult<f64> {
     let piece = random_bytes(1, CHUNK_BYTES);
     let pieces = (bytes / (NODES * CHUNK_BYTES) as f64).ceil();

@@ -1,4 +1,4 @@
-//! What the disk can do.
+//! Raw disk performance.
 
 use std::{fs::File, os::unix::fs::FileExt, path::Path};
 
@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// Syncs of a small write that are timed.
+/// Number of timed small syncs.
 const SMALL_SYNCS: usize = 20;
 const SMALL_BYTES: usize = 4096;
 
@@ -28,7 +28,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     Ok(())
 }
 
-/// The median of some small appends, each synced.
+/// Median latency of a small synced append.
 fn small_sync_ms(root: &Path) -> BenchResult<f64> {
     let path = root.join("small");
     let file = File::create(&path)?;

@@ -1,4 +1,4 @@
-//! Reads through the engine out of the page cache, beside `pread` of the same bytes into one buffer and their CRC-32C.
+//! Engine reads from the page cache, compared with `pread` and CRC-32C of the same bytes.
 
 use std::{fs::File, os::unix::fs::FileExt, path::Path};
 

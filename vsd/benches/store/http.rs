@@ -1,5 +1,5 @@
-//! GETs over HTTP/1.1 from a real `vsd`, beside nginx that sends the same bytes as files. One client asks both: threads with a
-//! connection each that reads into one buffer.
+//! HTTP/1.1 GETs from `vsd`, compared with nginx serving the same bytes as files. Each client thread has one connection
+//! and one buffer.
 
 use std::{
     fs,
@@ -24,11 +24,11 @@ use crate::{
 };
 
 const IN_FLIGHT: [usize; 3] = [1, 16, 64];
-/// The load whose target is the issue's.
+/// The concurrency to which the target applies.
 const IN_FLIGHT_MAIN: usize = 16;
-/// An asset that no upload has.
+/// An asset id that no upload uses.
 const ASSET: u64 = 1 << 40;
-/// Longest head of an answer.
+/// Maximum size of a response header.
 const HEAD_BYTES: usize = 4096;
 
 pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchResult<()> {
@@ -50,7 +50,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     let nginx = match nginx::start(root, &files) {
         Ok(nginx) => Some(nginx),
         Err(why) => {
-            print_line(&format!("nginx is not here to compare with: {why}"));
+            print_line(&format!("nginx is not available for comparison: {why}"));
             None
         }
     };
@@ -90,7 +90,7 @@ fn compare(
     Ok(())
 }
 
-/// Asks for chunks in turn for so long: MB/s. What the server's processes spent on a chunk goes to `cores`.
+/// Requests chunks for the given time and returns MB/s. Adds the server's CPU time per chunk to `cores`.
 fn load(
     addr: SocketAddr,
     server: u32,
@@ -106,7 +106,7 @@ fn load(
         move || -> BenchResult<usize> {
             let mut connection = Connection::open(addr)?;
             let mut got = 0;
-            // each begins elsewhere
+            // each thread starts at a different chunk
             for path in paths.iter().cycle().skip(nth * paths.len() / in_flight) {
                 if Instant::now() >= end {
                     break;
@@ -128,7 +128,7 @@ fn load(
     Ok(mb_per_s(got * CHUNK_BYTES, took))
 }
 
-/// A connection that is kept, and the buffer that everything is read into.
+/// A keep-alive connection and its read buffer.
 struct Connection {
     stream: TcpStream,
     buffer: Vec<u8>,
@@ -157,7 +157,7 @@ impl Connection {
     }
 }
 
-/// Bytes of an answer, head and body, once its head is there.
+/// The total response length, once the header is complete.
 fn answer_bytes(begin: &[u8], path: &str) -> BenchResult<Option<usize>> {
     let Some(end) = begin.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(None) };
     let head = String::from_utf8_lossy(&begin[..end]).to_lowercase();

@@ -1,9 +1,8 @@
-//! How fast the chunk store is, beside peers and limits measured in the same run: `make bench`.
+//! Benchmarks the chunk store against baselines from the same run: `make bench`.
 //!
-//! Machines differ and are noisy, so no time stands alone: every figure is taken in rounds in which ours and its peer take turns,
-//! and what counts is the median of their ratios, shown with the least and the greatest. `--quick`, or `BENCH_QUICK=1`,
-//! looks whether everything runs, in half a minute; its figures mean nothing. `--json FILE` keeps the figures, and
-//! named parts are measured alone.
+//! Machines are noisy, so ours and the peer alternate in rounds. The result is the median ratio, with minimum and
+//! maximum. `--quick` or `BENCH_QUICK=1` is a smoke test of half a minute. `--json FILE` saves the results. Name parts
+//! to run only those.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -23,10 +22,10 @@ use crate::common::{
     table::{self, Table},
 };
 
-/// Bytes of the chunks that are measured, but for the small ones.
+/// The default chunk size.
 const CHUNK_BYTES: usize = 2 << 20;
 
-/// How much is measured.
+/// The size of a run.
 #[derive(Clone, Copy, Debug)]
 struct Effort {
     rounds: usize,

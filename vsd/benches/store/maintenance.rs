@@ -1,4 +1,4 @@
-//! How long PUTs take while the directory is scrubbed and compacted at the default rates, beside when it is left alone.
+//! PUT latency during scrub and compaction at the default rates, compared with an idle directory.
 
 use std::{
     path::Path,
@@ -27,9 +27,9 @@ use crate::{
 const IN_FLIGHT: usize = 4;
 /// Small superblocks, so that there are many to compact.
 const SUPERBLOCK_BYTES: u64 = 64 << 20;
-/// For each chunk of a round, so many lie there before; every other one is garbage.
+/// Prefilled chunks per chunk of a round. Half of them are garbage.
 const FILL: usize = 6;
-/// A round takes so many times as long as one of reads: the 99th percentile needs many PUTs.
+/// Round length relative to a read round: p99 needs many PUTs.
 const ROUND_TIME_FACTOR: f64 = 2.0;
 const P99_RATIO_MAX: f64 = 1.5;
 
@@ -45,8 +45,8 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         VerifiedChunk::verify(bytes, hash)
     });
     let ready: Arc<[VerifiedChunk]> = ready.collect::<Result<_, _>>()?;
-    let care = chunks.start_maintenance()?;
-    care.pause();
+    let maintainer = chunks.start_maintenance()?;
+    maintainer.pause();
     let mut garbage = Vec::new();
     for asset in 0..FILL {
         let asset = AssetId(u64::MAX - asset as u64);
@@ -64,14 +64,14 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         Ok(p99_ms)
     };
     let busy = |_| {
-        care.start();
+        maintainer.start();
         let p99_ms = round();
-        care.pause();
+        maintainer.pause();
         p99_ms
     };
     let (busy, quiet) = run_alternating(effort.rounds, busy, |_| round())?;
-    let (moved, scrubbed) = (chunks.stats().moved_bytes >> 20, care.scrubbed_bytes() >> 20);
-    drop(care);
+    let (moved, scrubbed) = (chunks.stats().moved_bytes >> 20, maintainer.scrubbed_bytes() >> 20);
+    drop(maintainer);
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
     print_line(&format!(
@@ -79,7 +79,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         seconds * effort.rounds as f64
     ));
     table.row(&Row {
-        what: "PUT 2 MiB, 4 in flight, p99 under care",
+        what: "PUT 2 MiB, 4 in flight, p99 in maintenance",
         unit: "ms",
         ours: &busy,
         peer: Some(("left alone", &quiet)),
@@ -88,7 +88,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     Ok(())
 }
 
-/// Puts for so long; the 99th percentile of how long one took, in milliseconds, and what was put.
+/// Puts chunks for the given time. Returns the p99 latency in milliseconds and what was written.
 async fn put_for(
     chunks: &Arc<BenchDir>,
     ready: &Arc<[VerifiedChunk]>,

@@ -1,4 +1,4 @@
-//! nginx as a peer: installed where that is allowed, with a configuration and a port of its own.
+//! The nginx baseline, with its own configuration and port. Installed if permitted.
 
 use std::{fs, path::Path, process::Command};
 

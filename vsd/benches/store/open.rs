@@ -1,4 +1,4 @@
-//! Opening a directory of a million chunks, and what their index takes in memory. The store is sparse: its records are holes.
+//! Open time and index memory for a million chunks. The store is sparse: its records are holes.
 
 use std::{fs::File, os::unix::fs::FileExt, path::Path, process::Command};
 
@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// How the bench calls itself: memory is measured in a process that has done nothing else.
+/// Selects the child mode, which measures memory in a fresh process.
 pub(crate) const CHILD: &str = "--open";
 const OPEN_S_MAX: f64 = 2.0;
 const CHUNK_RESIDENT_BYTES_MAX: f64 = 64.0;
@@ -38,13 +38,13 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             built += add(&dir, number, built)?;
             number += 1;
         }
-        let opened = open_elsewhere(&dir)?;
+        let opened = open_in_child(&dir)?;
         resident.push(figure(&opened, "resident_bytes")? / figure(&opened, "chunks")?);
         if size == timed_at {
             for _ in 0..effort.rounds {
                 forget(&dir)?;
-                cold.push(figure(&open_elsewhere(&dir)?, "seconds")?);
-                seconds.push(figure(&open_elsewhere(&dir)?, "seconds")?);
+                cold.push(figure(&open_in_child(&dir)?, "seconds")?);
+                seconds.push(figure(&open_in_child(&dir)?, "seconds")?);
             }
         }
     }
@@ -66,7 +66,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     Ok(())
 }
 
-/// Adds a superblock whose chunks are named by the numbers from `first` on; how many they are.
+/// Adds a superblock with chunks numbered from `first`. Returns their count.
 fn add(dir: &Path, number: u32, first: u64) -> BenchResult<u64> {
     let sparse = sparse::superblock(&config(), number, u32::try_from(CHUNK_BYTES)?, first);
     let file = File::create(dir.join(&sparse.name))?;
@@ -75,7 +75,7 @@ fn add(dir: &Path, number: u32, first: u64) -> BenchResult<u64> {
     Ok(sparse.chunks)
 }
 
-/// Drops what is cached of the files.
+/// Evicts the files from the page cache.
 fn forget(dir: &Path) -> BenchResult<()> {
     for entry in std::fs::read_dir(dir)? {
         let path = entry?.path();
@@ -88,18 +88,18 @@ fn forget(dir: &Path) -> BenchResult<()> {
     Ok(())
 }
 
-fn figure(said: &Value, name: &str) -> BenchResult<f64> {
-    said[name].as_f64().ok_or_else(|| format!("no {name} in {said}").into())
+fn figure(report: &Value, name: &str) -> BenchResult<f64> {
+    report[name].as_f64().ok_or_else(|| format!("no {name} in {report}").into())
 }
 
-fn open_elsewhere(dir: &Path) -> BenchResult<Value> {
+fn open_in_child(dir: &Path) -> BenchResult<Value> {
     let output = Command::new(std::env::current_exe()?).arg(CHILD).arg(dir).output()?;
     Ok(serde_json::from_slice(&output.stdout).map_err(|error| {
         format!("{error}: {}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
     })?)
 }
 
-/// The other process: opens the directory and says what that took.
+/// The child process: opens the directory and prints its measurements.
 pub(crate) fn child(dir: &Path) -> BenchResult<()> {
     let (_, most) = getrlimit(Resource::RLIMIT_NOFILE)?;
     setrlimit(Resource::RLIMIT_NOFILE, most, most)?;

@@ -1,4 +1,4 @@
-//! Durable PUTs through the writer of a directory, beside a writer that does nothing but write the same bytes and sync as rarely.
+//! Durable PUTs through a directory's writer, compared with plain writes at the same sync interval.
 
 use std::{
     cell::Cell,
@@ -26,16 +26,16 @@ use crate::{
 };
 
 const SMALL_BYTES: usize = 64 << 10;
-/// How rarely the peer of small chunks syncs.
+/// The peer's sync interval for small chunks.
 const SMALL_SYNC_BYTES: usize = 4 << 20;
 
-/// One way to put chunks.
+/// A PUT workload.
 #[derive(Clone, Copy, Debug)]
 struct Load {
     chunk_bytes: usize,
     chunks: usize,
     in_flight: usize,
-    /// Whether the chunks are hashed on the way, as the daemon does with what it receives.
+    /// Whether chunks are hashed, as the daemon does on receipt.
     hashed: bool,
 }
 
@@ -54,7 +54,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     compare(table, &runtime, root, effort, what, load, Some(SMALL_SYNC_BYTES))
 }
 
-/// `sync_bytes`: how rarely the peer syncs; as rarely as the store does unless that is said.
+/// `sync_bytes` is the peer's sync interval; the default is the store's.
 fn compare(
     table: &mut Table,
     runtime: &Runtime,
@@ -77,22 +77,22 @@ fn compare(
     let named: Arc<[(Hash, Bytes)]> = named.into();
     let plain: Vec<Bytes> = named.iter().map(|(_, bytes)| bytes.clone()).collect();
     let total = load.chunks * load.chunk_bytes;
-    // as rarely as the store did last; the first time is not counted, but tells how rarely that is
-    let rarely = Cell::new(0);
+    // use the store's last sync interval; a warm-up gives the first value
+    let sync_interval = Cell::new(0);
     let put = |asset| {
         let run = runtime.block_on(put_all(&chunks, &ready, &named, asset, load))?;
-        rarely.set(sync_bytes.unwrap_or(total / run.syncs.max(1)));
+        sync_interval.set(sync_bytes.unwrap_or(total / run.syncs.max(1)));
         Ok(run.mb_per_s)
     };
     let _: f64 = put(0)?;
     let (ours, peer) = run_alternating(
         effort.rounds,
         |round| put(1 + round as u64),
-        |_| write_baseline(&root.join("plain"), &plain, rarely.get()),
+        |_| write_baseline(&root.join("plain"), &plain, sync_interval.get()),
     )?;
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
-    let name = format!("plain writer, sync every {:.1} MiB", rarely.get() as f64 / 1_048_576.0);
+    let name = format!("plain writer, sync every {:.1} MiB", sync_interval.get() as f64 / 1_048_576.0);
     table.row(&Row { what, unit: "MB/s", ours: &ours, peer: Some((&name, &peer)), target: Some(target) });
     Ok(())
 }
@@ -102,7 +102,7 @@ struct Run {
     syncs: usize,
 }
 
-/// Puts every chunk once, for an asset of its own, so that no round finds those of another.
+/// Puts every chunk under a new asset, so that rounds do not deduplicate.
 async fn put_all(
     chunks: &Arc<BenchDir>,
     ready: &Arc<[VerifiedChunk]>,

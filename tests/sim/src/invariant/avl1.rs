@@ -91,7 +91,7 @@ impl Minority {
         for (what, request) in [
             ("a write", Some(write)),
             ("a read", Some(read(Consistency::Linearizable))),
-            ("a read that may be old", Some(read(Consistency::Stale))),
+            ("a stale read", Some(read(Consistency::Stale))),
             ("a chunk", chunk_read),
         ] {
             let Some(request) = request else { continue };

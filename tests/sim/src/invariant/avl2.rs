@@ -34,7 +34,7 @@ impl PlaybackStart {
         let Some((_, away)) = self.well.filter(|(placed, _)| Some(*placed) == as_before) else { return };
         let is_alone = away + during.len() <= 1 && before.iter().chain(&during).all(|(_, fault)| takes_a_node(fault));
         if is_alone && world.net.is_calm() {
-            let what = format!("video {} stalls, and {during:?} is all that is wrong", self.video.short());
+            let what = format!("video {} stalls with no faults but {during:?}", self.video.short());
             world.violated("AVL-2", what);
         }
     }

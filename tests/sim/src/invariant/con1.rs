@@ -11,14 +11,14 @@ use crate::{replica::Replica, world::World};
 /// A linearizable read that started at `began` did not show the video.
 pub(crate) fn not_shown(world: &World, video: VideoId, began: Duration) {
     if world.oracle.is_shown(video, began) {
-        world.violated("CON-1", format!("video {} is not there, and was promised before", video.short()));
+        world.violated("CON-1", format!("video {} is missing after it was acknowledged", video.short()));
     }
 }
 
 /// A read that started at `began` showed it.
 pub(crate) fn shown(world: &World, video: VideoId, began: Duration) {
     if world.oracle.is_gone(video, began) {
-        world.violated("CON-1", format!("video {} is there, and was removed before", video.short()));
+        world.violated("CON-1", format!("video {} is visible after it was removed", video.short()));
     }
 }
 

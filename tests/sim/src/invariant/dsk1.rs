@@ -17,7 +17,7 @@ use crate::{
 pub(crate) fn taken(world: &World, machine: &Machine, key: &ChunkKey) {
     if !machine.lists(key) {
         let (hash, asset) = (key.hash.short(), key.asset);
-        world.violated("DSK-1", format!("m{} says that it has {hash} of {asset}, and does not list it", machine.at));
+        world.violated("DSK-1", format!("m{} acknowledges {hash} of {asset}, but does not list it", machine.at));
     }
 }
 

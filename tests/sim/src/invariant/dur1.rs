@@ -38,7 +38,7 @@ pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, ve
             let quorum = quorum(&group, layout.width());
             if nodes.len() < quorum {
                 let chunk = group.members[0].hash.short();
-                let what = format!("{chunk} of {asset} is on {nodes:?}, and {quorum} are a quorum");
+                let what = format!("{chunk} of {asset} is on {nodes:?}, but the quorum is {quorum}");
                 world.violated("DUR-1", what);
             }
         }

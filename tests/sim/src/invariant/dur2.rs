@@ -11,6 +11,6 @@ use crate::{replica::Replica, world::World};
 pub(crate) fn placed(world: &Arc<World>, after: &Replica, asset: AssetId) {
     let copies = Replicas::of(world);
     for what in misplaced(after, &copies, Some(asset)) {
-        world.violated("DUR-2", format!("said to be placed: {what}"));
+        world.violated("DUR-2", format!("recorded as placed: {what}"));
     }
 }

@@ -45,7 +45,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
             }
             if asset.placement_epoch != current || asset.has_misplaced_replicas() {
                 left.push(format!(
-                    "{id} is placed by {} and not by {current}, or has members astray",
+                    "{id} is placed by {} and not by {current}, or has misplaced members",
                     asset.placement_epoch
                 ));
             }
@@ -55,14 +55,14 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
             let Ok(Some(layout)) = view.layout(current) else { continue };
             left.extend(otherwise(&view, &asset, layout.width()));
             for group in groups(&view, &asset) {
-                let lacking =
+                let missing =
                     group.replica_locations(&layout).filter(|(node, chunk)| !copies.has(*node, id, chunk.hash));
-                left.extend(lacking.map(|(node, chunk)| format!("{node} lacks {} of {id}", chunk.hash.short())));
+                left.extend(missing.map(|(node, chunk)| format!("{node} is missing {} of {id}", chunk.hash.short())));
             }
         }
     });
     left.extend(with_view(truth, |view| open_jobs(&view)));
-    left.extend(sweep1::unwanted(world, truth));
+    left.extend(sweep1::garbage(world, truth));
     left
 }
 
@@ -72,7 +72,7 @@ fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String
         (RedundancyPolicy::from_settings(*view).ok()?, total_views(*view, asset.id).ok()?, view.cluster_time().ok()?);
     let desired = desired_scheme(asset, views, now, &policy, room).scheme;
     let is_otherwise = asset.is_finished() && desired != asset.scheme;
-    is_otherwise.then(|| format!("{} is kept by {} and is to be by {desired}", asset.id, asset.scheme))
+    is_otherwise.then(|| format!("{} has scheme {} instead of {desired}", asset.id, asset.scheme))
 }
 
 /// Jobs that do not end.

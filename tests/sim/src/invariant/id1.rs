@@ -9,6 +9,6 @@ use crate::world::World;
 pub(crate) fn joined(world: &World, key: Uuid, node: NodeId) {
     let first = world.oracle.named(node, key);
     if first != key {
-        world.violated("ID-1", format!("{node} was the name of {first}, and is that of {key} now"));
+        world.violated("ID-1", format!("{node} belonged to {first} and is reused for {key}"));
     }
 }

@@ -19,21 +19,21 @@ use crate::{
 /// A node answers with these bytes.
 pub(crate) fn served(world: &World, machine: usize, chunk: ChunkHash, bytes: &[u8]) {
     if Hash::of(bytes) != chunk {
-        world.violated("INT-1", format!("m{machine} gives bytes that are not {}", chunk.short()));
+        world.violated("INT-1", format!("m{machine} serves bytes that do not match {}", chunk.short()));
     }
 }
 
 /// A disk read a replica from the device and found it valid.
 pub(crate) fn verified(world: &World, machine: &Machine, rot: Option<Rot>) {
     if let Some(Rot { key: ChunkKey { hash, asset }, .. }) = rot {
-        world.violated("INT-1", format!("m{} has read {} of {asset}, which is rotten", machine.at, hash.short()));
+        world.violated("INT-1", format!("m{} has read {} of {asset}, which is corrupt", machine.at, hash.short()));
     }
 }
 
 /// A disk stored a chunk, or already has it according to its page cache.
 pub(crate) fn taken(world: &World, machine: &Machine, rot: Option<Rot>) {
     if let Some(Rot { key: ChunkKey { hash, asset }, .. }) = rot.filter(|rot| rot.kind != RotKind::FlippedBelowCache) {
-        world.violated("INT-1", format!("m{} has {} of {asset} already, which is rotten", machine.at, hash.short()));
+        world.violated("INT-1", format!("m{} has {} of {asset} already, which is corrupt", machine.at, hash.short()));
     }
 }
 

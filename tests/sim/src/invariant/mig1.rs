@@ -16,10 +16,10 @@ pub(crate) fn version_committed(world: &Arc<World>, after: &Replica, asset: Asse
     for what in misplaced(after, &copies, Some(asset)) {
         world.violated("MIG-1", format!("a version is current: {what}"));
     }
-    let owed = with_view(after, |view| {
+    let missing_count = with_view(after, |view| {
         view.asset(asset).ok().flatten().map_or(0, |asset| asset.missing_replicas + asset.handoffs)
     });
-    if owed > 0 {
-        world.violated("MIG-1", format!("a version of {asset} is current, and {owed} members are not in their places"));
+    if missing_count > 0 {
+        world.violated("MIG-1", format!("a version of {asset} is current, and {missing_count} members are missing"));
     }
 }

@@ -18,16 +18,13 @@ use crate::world::World;
 
 /// A node deleted a replica.
 pub(crate) fn dropped(world: &World, node: NodeId, key: &ChunkKey) {
-    let counts_on_it = with_view(&world.log.truth(), |view| {
+    let needs_it = with_view(&world.log.truth(), |view| {
         let asset = view.asset(key.asset).ok()??;
         let pending = asset.pending?;
         asset.tracks.iter().any(|track| names(&view, &asset, pending, track, node, key)).then_some(pending)
     });
-    if let Some(PendingVersion { version, .. }) = counts_on_it {
-        world.violated(
-            "MIG-2",
-            format!("{node} drops {} of {}, which {version} counts on", key.hash.short(), key.asset),
-        );
+    if let Some(PendingVersion { version, .. }) = needs_it {
+        world.violated("MIG-2", format!("{node} drops {} of {}, which {version} needs", key.hash.short(), key.asset));
     }
 }
 

@@ -31,7 +31,7 @@ pub mod sweep2;
 pub mod time1;
 
 pub use self::replicas::Replicas;
-pub(crate) use self::replicas::{displaced, groups};
+pub(crate) use self::replicas::{groups, misplaced_rows};
 
 /// How often invariants without an event are checked.
 const INTERVAL: Duration = Duration::from_secs(5);

@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vsd_core::meta::{View, table::AssetRecord};
 
-use super::replicas::{Replicas, displaced, groups, live, with_view};
+use super::replicas::{Replicas, groups, live, misplaced_rows, with_view};
 use crate::{replica::Replica, world::World};
 
 pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) {
@@ -57,12 +57,12 @@ pub(crate) fn part_named(world: &World, after: &Replica, asset: AssetId, version
 
 /// Compares the recorded number of misplaced replicas with their list.
 fn miscounted(view: &View<'_>, asset: &AssetRecord) -> Option<String> {
-    let rows = displaced(view, asset.id);
+    let rows = misplaced_rows(view, asset.id);
     let handoffs = rows.iter().filter(|row| row.handoff.is_some()).count() as u64;
     let (listed, counted) = ((handoffs, rows.len() as u64 - handoffs), (asset.handoffs, asset.missing_replicas));
     // when all are at their locations, the list is removed step by step
     let is_right = counted == listed || asset.is_finished() && counted == (0, 0);
-    (!is_right).then(|| format!("{} counts {counted:?} members astray, and lists {rows:?}", asset.id))
+    (!is_right).then(|| format!("{} counts {counted:?} misplaced members, and lists {rows:?}", asset.id))
 }
 
 /// The misplaced replicas of one asset or of all.
@@ -74,15 +74,15 @@ pub(super) fn misplaced(state: &Replica, copies: &Replicas<'_>, of: Option<Asset
                 found.push(format!("{} is placed by {}, which is forgotten", asset.id, asset.placement_epoch));
                 continue;
             };
-            let displaced = displaced(&view, asset.id);
+            let misplaced_rows = misplaced_rows(&view, asset.id);
             let is_missing =
                 |node, chunk| !copies.has(node, asset.id, chunk) && !copies.is_excused(&view, node, asset.id, chunk);
             for group in groups(&view, &asset) {
                 for (node, chunk) in group.replica_locations(&layout) {
-                    let is_recorded = displaced.iter().any(|row| row.location == node && row.chunk == chunk.hash);
+                    let is_recorded = misplaced_rows.iter().any(|row| row.location == node && row.chunk == chunk.hash);
                     if !is_recorded && is_missing(node, chunk.hash) {
                         found.push(format!(
-                            "{node} lacks {} of {} by {}",
+                            "{node} is missing {} of {} by {}",
                             chunk.hash.short(),
                             asset.id,
                             asset.placement_epoch
@@ -90,10 +90,10 @@ pub(super) fn misplaced(state: &Replica, copies: &Replicas<'_>, of: Option<Asset
                     }
                 }
             }
-            for row in displaced {
+            for row in misplaced_rows {
                 if let Some(node) = row.handoff.filter(|node| is_missing(*node, row.chunk)) {
                     found.push(format!(
-                        "{node} stands in for {} and lacks {} of {}",
+                        "{node} is the handoff for {} but is missing {} of {}",
                         row.location,
                         row.chunk.short(),
                         asset.id

@@ -26,7 +26,7 @@ pub(crate) fn accepted(world: &World, command: &Command) {
     let highest = world.oracle.worked_in(term);
     // a late tick is answered, but changes nothing
     if highest > term && !matches!(command, Command::Tick { .. }) {
-        world.violated("PLAN-1", format!("{command:?} was accepted, and {highest} has begun"));
+        world.violated("PLAN-1", format!("{command:?} was accepted after {highest} started"));
     }
 }
 

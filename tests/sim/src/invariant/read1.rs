@@ -13,7 +13,7 @@ const PAUSE: Duration = Duration::from_secs(3);
 /// A client reads one of the videos.
 pub(crate) fn look(world: &Arc<World>, number: usize) {
     let ready = world.oracle.promises().into_iter();
-    let ready: Vec<_> = ready.filter(|(_, promise)| promise.level == Level::Ready && !promise.is_doubtful).collect();
+    let ready: Vec<_> = ready.filter(|(_, promise)| promise.level == Level::Ready && !promise.may_be_hidden).collect();
     let Some((video, _)) = ready.get(number % ready.len().max(1)).copied() else { return };
     let of = Arc::clone(world);
     world.kernel.spawn(WORLD, async move {

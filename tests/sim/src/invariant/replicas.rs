@@ -57,12 +57,14 @@ impl<'a> Replicas<'a> {
     #[must_use]
     pub fn is_excused(&self, view: &View<'_>, node: NodeId, asset: AssetId, chunk: ChunkHash) -> bool {
         let key = ChunkKey { hash: chunk, asset };
-        let said = self.world.oracle.said(node, key);
-        let is_since = |last_damage: Option<Duration>, said| last_damage.is_some_and(|last_damage| last_damage >= said);
+        let confirmation = self.world.oracle.confirmation(node, key);
+        let is_since = |last_damage: Option<Duration>, confirmation| {
+            last_damage.is_some_and(|last_damage| last_damage >= confirmation)
+        };
         let last_damage = |machine: &Arc<Machine>| {
-            is_since(self.world.oracle.taken(node, key), said.listed)
-                || is_since(machine.hidden_at(&key), said.listed)
-                || is_since(machine.rotted_at(&key), said.verified)
+            is_since(self.world.oracle.taken(node, key), confirmation.listed)
+                || is_since(machine.hidden_at(&key), confirmation.listed)
+                || is_since(machine.rotted_at(&key), confirmation.verified)
         };
         // its machine is gone
         let by_hardware = self.machine(node).is_none_or(last_damage);
@@ -93,7 +95,7 @@ pub(crate) fn groups(view: &View<'_>, asset: &AssetRecord) -> Vec<ChunkGroup> {
 }
 
 /// The misplaced and missing replicas of an asset.
-pub(crate) fn displaced(view: &View<'_>, asset: AssetId) -> Vec<vs_core::manifest::MisplacedReplica> {
+pub(crate) fn misplaced_rows(view: &View<'_>, asset: AssetId) -> Vec<vs_core::manifest::MisplacedReplica> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
         let page = view.misplaced_replicas(asset, after.as_ref(), vs_core::limit::PAGE_ITEMS_MAX).unwrap_or_default();

@@ -6,7 +6,7 @@ use super::replicas::{groups, live, with_view};
 use crate::{replica::Replica, world::World};
 
 /// Replicas that belong to no asset or to another node.
-pub(crate) fn unwanted(world: &World, truth: &Replica) -> Vec<String> {
+pub(crate) fn garbage(world: &World, truth: &Replica) -> Vec<String> {
     let mut placed = BTreeSet::new();
     with_view(truth, |view| {
         let current = view.current_epoch().ok().flatten().unwrap_or_default();
@@ -22,9 +22,9 @@ pub(crate) fn unwanted(world: &World, truth: &Replica) -> Vec<String> {
         let Some(node) = machine.id() else { continue };
         for drive in machine.drives().iter() {
             let listed = drive.reader.iter().flat_map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
-            let unwanted = listed.filter(|key| !placed.contains(&(node, key.asset, key.hash)));
+            let garbage = listed.filter(|key| !placed.contains(&(node, key.asset, key.hash)));
             found.extend(
-                unwanted.map(|key| format!("{node} holds {} of {}, which nobody wants", key.hash.short(), key.asset)),
+                garbage.map(|key| format!("{node} holds {} of {}, which is garbage", key.hash.short(), key.asset)),
             );
         }
     }

@@ -97,7 +97,7 @@ pub(crate) fn dir_specs(machine: &Machine) -> Vec<DirSpec> {
         key: drive.key,
         path: format!("/d{at}"),
         fault: None,
-        fault_cleared: drive.mended,
+        fault_cleared: drive.repaired,
     };
     machine.drives().iter().enumerate().map(spec).collect()
 }
@@ -117,7 +117,7 @@ impl Node {
             match self.propose(update).await {
                 Ok(Response::Node { dirs, .. }) => break dirs,
                 Ok(refused) => {
-                    self.say(|| format!("is not taken back: {refused:?}"));
+                    self.say(|| format!("cannot rejoin: {refused:?}"));
                     return;
                 }
                 Err(_) => {
@@ -131,8 +131,8 @@ impl Node {
         };
         let faulty = |key| {
             let dir = known.iter().find(|dir| dir.key == key);
-            let is_mended = specs.iter().any(|spec| spec.key == key && spec.fault_cleared);
-            dir.is_some_and(|dir| dir.uncleared_fault().is_some()) && !is_mended
+            let is_repaired = specs.iter().any(|spec| spec.key == key && spec.fault_cleared);
+            dir.is_some_and(|dir| dir.uncleared_fault().is_some()) && !is_repaired
         };
         let dirs: Vec<_> =
             ids.iter().enumerate().filter_map(|(at, id)| self.open(at, *id, faulty(specs[at].key))).collect();
@@ -146,9 +146,9 @@ impl Node {
             self.world.begin(self.process, Arc::clone(&store).write(Arc::clone(dir)));
             self.world.begin(self.process, Arc::clone(&store).maintain(Arc::clone(dir)));
         }
-        self.world.begin(self.process, Arc::clone(&self).keep_sweeping());
+        self.world.begin(self.process, Arc::clone(&self).run_gc());
         self.world.begin(self.process, Arc::clone(&self).keep_finishing_uploads());
-        self.world.begin(self.process, Arc::clone(&self).keep_telling_faults());
+        self.world.begin(self.process, Arc::clone(&self).report_disk_faults());
         self.begin_background();
     }
 
@@ -160,7 +160,7 @@ impl Node {
     fn open(&self, at: usize, id: DirId, failed_fsync: bool) -> Option<Dir> {
         let mut drives = self.machine.drives();
         let drive = &mut drives[at];
-        (drive.dir, drive.mended) = (Some(id), false);
+        (drive.dir, drive.repaired) = (Some(id), false);
         drive.opened += 1;
         let mut rng = Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
         let config = EngineConfig {
@@ -192,7 +192,7 @@ impl Node {
         }
     }
 
-    async fn keep_telling_faults(self: Arc<Self>) {
+    async fn report_disk_faults(self: Arc<Self>) {
         let mut reported = 0;
         loop {
             self.kernel().sleep(FAULT_POLL).await;

@@ -19,42 +19,44 @@ use super::Node;
 const POLL: Duration = Duration::from_secs(1);
 
 impl Node {
-    pub(super) async fn keep_sweeping(self: Arc<Self>) {
-        let mut sweep = GcPlanner::new(self.kernel().now());
+    pub(super) async fn run_gc(self: Arc<Self>) {
+        let mut planner = GcPlanner::new(self.kernel().now());
         let mut watched: BTreeSet<AssetId> = BTreeSet::new();
         loop {
             let delay = self.snapshot().view().setting(SettingName::DropDelay);
             let delay = Duration::from_millis(delay.unwrap_or(SettingName::DropDelay.default_value()));
-            match sweep.next_step(self.kernel().now(), delay) {
+            match planner.next_step(self.kernel().now(), delay) {
                 GcStep::Wait(wait) => {
-                    self.keep_watching(&mut watched, &sweep);
+                    self.keep_watching(&mut watched, &planner);
                     self.kernel().sleep(wait.min(POLL)).await;
                 }
                 GcStep::List { after } => {
-                    self.keep_watching(&mut watched, &sweep);
+                    self.keep_watching(&mut watched, &planner);
                     let keys = self.names(after);
-                    sweep.add_listed(&keys, self.kernel().now());
+                    planner.add_listed(&keys, self.kernel().now());
                 }
                 GcStep::QueryMetadata { assets } => {
                     if let Some(store) = self.store() {
                         store.guard(|guard| guard.track(assets.iter().copied()));
                     }
                     watched.extend(assets);
-                    self.ask(&mut sweep).await;
+                    self.ask(&mut planner).await;
                 }
                 GcStep::Delete { keys, decided_at_index: decided_at } => {
                     let Some(store) = self.store() else { continue };
                     store.random_pause().await;
-                    for (key, swept) in store.drop_unwanted(&keys, decided_at).await {
-                        self.say(|| format!("sweeps {} {} by {decided_at}: {swept:?}", key.asset, key.hash.short()));
+                    for (key, outcome) in store.delete_garbage(&keys, decided_at).await {
+                        self.say(|| {
+                            format!("gc of {} {} as of {decided_at}: {outcome:?}", key.asset, key.hash.short())
+                        });
                     }
                 }
             }
         }
     }
 
-    fn keep_watching(&self, watched: &mut BTreeSet<AssetId>, sweep: &GcPlanner) {
-        let keep = sweep.tracked_assets();
+    fn keep_watching(&self, watched: &mut BTreeSet<AssetId>, planner: &GcPlanner) {
+        let keep = planner.tracked_assets();
         if let Some(store) = self.store() {
             store.guard(|guard| guard.untrack(watched.difference(&keep).copied()));
         }
@@ -66,13 +68,13 @@ impl Node {
         all.into_iter().filter(|key| Some(*key) > after).take(SLICE_KEYS_MAX).collect()
     }
 
-    async fn ask(&self, sweep: &mut GcPlanner) {
-        let Ok((state, index)) = self.read_at().await else { return sweep.abort_pass(self.kernel().now()) };
+    async fn ask(&self, planner: &mut GcPlanner) {
+        let Ok((state, index)) = self.read_at().await else { return planner.abort_pass(self.kernel().now()) };
         let now = self.kernel().now();
         let answered = NodeRetention::new(state.view(), self.id)
-            .and_then(|keeper| sweep.apply_desired_chunks(index, |asset| keeper.desired_chunks(asset), now));
+            .and_then(|keeper| planner.apply_desired_chunks(index, |asset| keeper.desired_chunks(asset), now));
         if answered.is_err() {
-            sweep.abort_pass(now);
+            planner.abort_pass(now);
         }
     }
 }

@@ -31,7 +31,7 @@ const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 const LEADERLESS_MAX: Duration = Duration::from_millis(1_500);
 const PAUSE: Duration = Duration::from_millis(20);
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Time limits for reading and for checking chunks.
 const GET_TIMEOUT: Duration = Duration::from_secs(5);
 const LOOK_TIMEOUT: Duration = Duration::from_secs(5);
@@ -47,7 +47,7 @@ impl Node {
     async fn await_leader(&self, until: Duration) -> KnownLeader {
         loop {
             match self.known_leader() {
-                KnownLeader::Nobody if self.kernel().now() < until => self.kernel().sleep(LOOK).await,
+                KnownLeader::Nobody if self.kernel().now() < until => self.kernel().sleep(POLL_INTERVAL).await,
                 known_leader => return known_leader,
             }
         }
@@ -72,7 +72,7 @@ impl Node {
                 Ok(response) => return Ok(response),
                 Err(_) if self.kernel().now() < until => self.kernel().sleep(PAUSE).await,
                 Err(_) => {
-                    return Err(Unavailable(Failure::new(ErrorCode::Timeout, "whether it was applied is not known")));
+                    return Err(Unavailable(Failure::new(ErrorCode::Timeout, "the outcome is unknown")));
                 }
             }
         }
@@ -90,7 +90,7 @@ impl Node {
         let asked = self.world.call(self.end(), machine, Request::Propose { client, command }, within);
         let deposed = async {
             while self.known_leader() == KnownLeader::Other(leader) {
-                self.kernel().sleep(LOOK * 5).await;
+                self.kernel().sleep(POLL_INTERVAL * 5).await;
             }
         };
         let (asked, deposed) = (std::pin::pin!(asked), std::pin::pin!(deposed));
@@ -263,7 +263,7 @@ impl NodeHost for Node {
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {
-        *lock(&self.standstill) = found;
+        *lock(&self.full_node_report) = found;
     }
 
     fn on_event(&self, note: RepairEvent<'_>) {

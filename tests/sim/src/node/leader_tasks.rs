@@ -24,7 +24,7 @@ const TICK_IDLE: Duration = Duration::from_millis(1_900);
 /// Housekeeping steps between two ticks.
 const STEPS_MAX: u32 = 20;
 /// How often members and layout are checked.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A learner may vote when it is at most this many entries behind.
 const LAG_MAX: u64 = 200;
 
@@ -69,22 +69,22 @@ impl Node {
         }
     }
 
-    pub(super) async fn look_after_cluster(self: Arc<Self>, term: LeaderTerm) {
-        let mut steward = LayoutPlanner::default();
+    pub(super) async fn manage_cluster(self: Arc<Self>, term: LeaderTerm) {
+        let mut planner = LayoutPlanner::default();
         while self.is_leading(term) {
-            self.kernel().sleep(LOOK).await;
+            self.kernel().sleep(POLL_INTERVAL).await;
             if self.leader_term() != Some(term) {
-                steward = LayoutPlanner::default();
+                planner = LayoutPlanner::default();
                 continue;
             }
             if let Ok(members) = self.members() {
-                self.look_after_voters(&members);
+                self.update_voters(&members);
             }
-            self.look_after_layout(&mut steward).await;
+            self.update_layout(&mut planner).await;
         }
     }
 
-    async fn look_after_layout(&self, steward: &mut LayoutPlanner) {
+    async fn update_layout(&self, planner: &mut LayoutPlanner) {
         let state = self.snapshot();
         let cluster = self.cluster_view();
         let seen = |node: NodeId| {
@@ -97,8 +97,8 @@ impl Node {
             });
             NodeObservation { liveness, down_ms, has_reported: self.hears(node), usage }
         };
-        let found = lock(&self.standstill).clone();
-        let Ok(Some(next)) = steward.plan_next(&state.view(), self.layouts(), seen, &found, self.now()) else { return };
+        let found = lock(&self.full_node_report).clone();
+        let Ok(Some(next)) = planner.plan_next(&state.view(), self.layouts(), seen, &found, self.now()) else { return };
         let Ok(Some(current)) = self.layouts().current(&state.view()) else { return };
         let layout = match next {
             NextLayout::Reuse(layout) => layout,
@@ -112,7 +112,7 @@ impl Node {
         drop(self.propose(Command::LayoutSet { layout }).await);
     }
 
-    fn look_after_voters(&self, members: &[ClusterMember]) {
+    fn update_voters(&self, members: &[ClusterMember]) {
         let grace_ms = self.snapshot().view().setting(SettingName::RepairGrace).unwrap_or(u64::MAX);
         let Some(MembershipChange::SetVoters(voters)) = voters::next_membership_change(members, grace_ms) else {
             return;

@@ -63,7 +63,7 @@ impl Node {
         let node = Arc::clone(self);
         self.world.begin(self.process, async move { node.keep_time(term).await });
         let node = Arc::clone(self);
-        self.world.begin(self.process, async move { node.look_after_cluster(term).await });
+        self.world.begin(self.process, async move { node.manage_cluster(term).await });
     }
 
     /// Entries up to this one are committed. The leader applies them at once.

@@ -73,7 +73,7 @@ pub struct Node {
     reports: Mutex<BTreeMap<NodeId, (u64, ClusterNode)>>,
     heartbeat: Watched<u64>,
     /// What waits for disk space.
-    standstill: Mutex<FullNodeReport>,
+    full_node_report: Mutex<FullNodeReport>,
     layouts: LayoutCache,
     store: OnceLock<Arc<Store>>,
     /// Uploads that are processed here, and those that were declined.
@@ -105,7 +105,7 @@ impl Node {
             health: Mutex::new(FailureDetector::new(now_ms)),
             reports: Mutex::default(),
             heartbeat: Watched::new(0),
-            standstill: Mutex::default(),
+            full_node_report: Mutex::default(),
             layouts: LayoutCache::default(),
             store: OnceLock::new(),
             finishing: Mutex::default(),

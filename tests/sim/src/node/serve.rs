@@ -42,7 +42,7 @@ impl Node {
                 let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
                 store.on_newer_index(asset, index);
                 let stored = store.put(asset, chunk, bytes).await;
-                self.say(|| format!("takes {asset} {} known to {index}: {stored:?}", chunk.short()));
+                self.say(|| format!("stores {asset} {} at index {index}: {stored:?}", chunk.short()));
                 if stored.is_ok() {
                     let key = ChunkKey { hash: chunk, asset };
                     self.world.oracle.counted_on(self.id, key, index);
@@ -115,7 +115,10 @@ impl Node {
         let (sha256, bytes) = {
             let kept = self.machine.kept();
             let Some(spool) = kept.spool.get(&upload) else {
-                return Reply::Ordered(Err(Unavailable(Failure::new(ErrorCode::NotFound, "nothing of it is here"))));
+                return Reply::Ordered(Err(Unavailable(Failure::new(
+                    ErrorCode::NotFound,
+                    "the upload is not spooled here",
+                ))));
             };
             (Hash::of(spool), spool.len() as u64)
         };

@@ -260,10 +260,11 @@ impl Store {
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
         let mut outcomes = lock(&dir.engine).write_group(&ops).into_iter();
-        let swept =
+        let to_outcome =
             |outcome| if outcome == WriteOutcome::Absent { DeleteOutcome::Absent } else { DeleteOutcome::Dropped };
-        let made =
-            |holds| if holds { outcomes.next().map(|made| made.map(swept)) } else { Some(Ok(DeleteOutcome::Void)) };
+        let made = |holds| {
+            if holds { outcomes.next().map(|made| made.map(to_outcome)) } else { Some(Ok(DeleteOutcome::Void)) }
+        };
         let made: Vec<_> = hold.into_iter().map(made).collect();
         for ((key, decided_at), made) in keys.iter().zip(&made) {
             let drive = &mut self.machine.drives()[dir.drive];
@@ -435,7 +436,7 @@ impl Store {
 
     /// Deletes these replicas, unless newer metadata has arrived since the decision. All writers get their deletes at
     /// once.
-    pub(super) async fn drop_unwanted(
+    pub(super) async fn delete_garbage(
         &self,
         keys: &[ChunkKey],
         decided_at: u64,

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// How often it checks for uploads to process.
-const LOOK: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// No original is fetched to a spool whose disk is fuller than this.
 const SPOOL_FULL_PERCENT: u64 = 85;
 /// How often ffmpeg is killed.
@@ -36,8 +36,8 @@ const OUTPUT_BYTES: (u64, u64) = (500, 8_000);
 impl Node {
     pub(super) async fn keep_finishing_uploads(self: Arc<Self>) {
         loop {
-            self.kernel().sleep(LOOK).await;
-            self.sweep_spool();
+            self.kernel().sleep(POLL_INTERVAL).await;
+            self.clean_spool();
             let found = scan_uploads(&self.snapshot().view(), self.id).unwrap_or_default();
             for upload in found.due {
                 let is_left = lock(&self.left).is_declined(upload, self.now(), found.takeover_after);
@@ -50,7 +50,7 @@ impl Node {
     }
 
     /// Deletes the files of finished uploads.
-    fn sweep_spool(&self) {
+    fn clean_spool(&self) {
         let state = self.snapshot();
         let is_over =
             |upload: &UploadId| state.view().upload(*upload).is_ok_and(|record| record.is_some_and(|r| r.is_over()));
@@ -58,8 +58,8 @@ impl Node {
     }
 
     async fn finish(self: Arc<Self>, upload: UploadId) {
-        let shop = SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
-        match Box::pin(process::process_upload(&shop, upload)).await {
+        let upload_host = SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
+        match Box::pin(process::process_upload(&upload_host, upload)).await {
             UploadOutcome::Finished => drop(self.machine.kept().spool.remove(&upload)),
             UploadOutcome::Declined => {
                 lock(&self.left).add(upload, self.now());
@@ -81,7 +81,7 @@ impl SimUploadHost {
     fn file(&self) -> Result<MediaFile, Failure> {
         let kept = self.node.machine.kept();
         let file = kept.spool.get(&self.upload).and_then(|bytes| MediaFile::of(bytes));
-        file.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no film"))
+        file.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no video"))
     }
 
     fn rng(&self, program: &str) -> Stream {
