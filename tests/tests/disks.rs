@@ -165,7 +165,10 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     let other_file = node.data_dir().join("foreign");
     let mut writer = fs::File::create(&other_file).expect("the file is created");
     let block = vec![1; 1 << 20];
+    // frozen meanwhile, or this loop would also take the reserve that the node releases
+    node.signal(Signal::SIGSTOP);
     while writer.write_all(&block).is_ok() {}
+    node.signal(Signal::SIGCONT);
     drop(writer);
     wait_for("the reserve to be released", || (node.metrics()["vsd_meta_reserve_bytes"] == 0.0).then_some(()));
     assert_eq!(put(&node, 2).status, 507);

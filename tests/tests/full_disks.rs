@@ -310,7 +310,7 @@ fn assert_refused_at_once(cluster: &Cluster, tools: &Tools) {
     let before = sessions();
     let output = tools.try_upload(&repeated_numbered(Clip::Standard, FAR_TOO_LARGE, 1, &cluster.work_dir()), &[]);
     output.fails(11, "VS-E1101");
-    let is_named = |at| output.err.contains(&format!("{} takes", cluster.id(at, 0).expect("the node is listed")));
+    let is_named = |at| output.err.contains(&format!("  {}: ", cluster.id(at, 0).expect("the node is listed")));
     assert!((0..cluster.size()).all(is_named), "{output}");
     assert_eq!(sessions(), before, "no session was created");
 }

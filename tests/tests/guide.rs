@@ -79,7 +79,8 @@ fn what_comments_cite_exists() {
         repo::files().iter().filter(|name| [".rs", ".proto", ".toml", ".sh"].iter().any(|end| name.ends_with(end)))
     {
         let text = repo::text(name).expect("sources are text");
-        let comments = text.lines().filter_map(|line| line.split_once("//").or_else(|| line.split_once('#')));
+        let sign = if name.ends_with(".rs") || name.ends_with(".proto") { "//" } else { "#" };
+        let comments = text.lines().filter_map(|line| line.split_once(sign));
         for (_, comment) in comments {
             for word in comment.split(|c: char| c.is_whitespace() || "()[]`,;".contains(c)) {
                 let word = word.trim_end_matches(['.', ':']);

@@ -165,6 +165,8 @@ fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module
         }
         at += 1;
     }
+    // Rust puts an exported macro at the root of its crate, whichever file defines it
+    paths.retain(|path| !matches!(path[..], ["crate", name] if code.contains(&format!("{name}!("))));
     paths.iter().filter_map(|path| resolve(own, path, modules)).filter(|module| module != own).collect()
 }
 

@@ -119,7 +119,10 @@ fn a_broken_promise_is_reported() {
     assert_eq!(report["outcome"], "broken");
     assert!(promises(&report).contains(&("AVL-2", &Value::Bool(false))), "{report:#}");
     assert!(promises(&report).contains(&("DUR-1", &Value::Bool(true))), "{report:#}");
-    assert!(output.err.contains("hint: vsctl lab chaos --seed 1 "), "it names the command that repeats it: {output}");
+    assert!(
+        output.err.contains("repeat it: `vsctl lab chaos --seed 1 "),
+        "it names the command that repeats it: {output}"
+    );
     let left = dev.tools().ls(&[]);
     assert!(left.len() >= 3, "--keep leaves the videos: {left:?}");
 }

@@ -27,7 +27,7 @@ use vs_wire::v1::{self, VideoStatus};
 
 use crate::tables::video::{STATUSES, session_state_name};
 
-/// Between the key and the list (CLI §6); what is left goes to starting the process.
+/// A list should appear within 300 ms of the key, and starting the process takes the rest.
 const BUDGET: Duration = Duration::from_millis(250);
 /// Most candidates worth reading.
 const CANDIDATES_MAX: u32 = 500;

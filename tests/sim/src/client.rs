@@ -23,7 +23,7 @@ use crate::{
     media_file::MediaFile,
     message::{Reply, Request},
     net::Endpoint,
-    node::maintain_node::MaintenanceRequest,
+    node::maintenance::MaintenanceRequest,
     promise::{Change, Level, OrderId},
     random::Stream,
     session::{ATTEMPTS_MAX, Outcome, PAUSE},
@@ -146,7 +146,7 @@ impl Client {
     fn maintain_node(&self, number: u64, order: MaintenanceRequest) {
         let node = self.world.machine(self.choose(number)).and_then(|machine| machine.node());
         if let Some(store) = node.as_ref().and_then(|node| node.store()) {
-            store.order(order);
+            store.request_maintenance(order);
         }
     }
 

@@ -26,9 +26,9 @@ use vsd_core::{
 };
 
 use crate::{
-    file,
     invariant::{Replicas, groups, misplaced_rows},
     machine::Machine,
+    media_file,
     world::World,
 };
 

@@ -9,7 +9,7 @@ use vsd_core::{
 
 use crate::{
     case::{Fault, Moment, Trigger},
-    harm,
+    fault_limits,
     invariant::avl1,
     machine::{Drive, Machine, Rot, RotKind},
     net::{Endpoint, NetConditions},

@@ -220,7 +220,8 @@ impl Kernel {
 
     /// Runs until `stop` returns true, which is called before every event, or nothing is left to do.
     ///
-    /// # Panics When tasks wake each other forever without progress in time.
+    /// # Panics
+    /// When tasks wake each other forever without progress in time.
     pub fn run(&self, mut stop: impl FnMut() -> bool) {
         loop {
             let mut polls = 0;

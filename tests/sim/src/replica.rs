@@ -42,7 +42,8 @@ impl Replica {
 
     /// Applies the next entry.
     ///
-    /// # Panics When the tables cannot be read, which is impossible in memory.
+    /// # Panics
+    /// When the tables cannot be read, which is impossible in memory.
     pub fn apply(&mut self, entry: &CommandEntry) -> Response {
         let index = self.applied + 1;
         let mut txn = Txn::new(&*self.tables);

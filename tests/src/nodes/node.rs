@@ -268,7 +268,7 @@ impl Node {
     }
 
     /// Sends a signal that does not end it.
-    pub(super) fn signal(&self, signal: Signal) {
+    pub fn signal(&self, signal: Signal) {
         kill(pid(self.pid()), signal).expect("the node gets the signal");
     }
 

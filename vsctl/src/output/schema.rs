@@ -65,7 +65,10 @@ impl Schema {
     }
 
     pub(crate) fn column(&self, name: &str) -> Option<&'static Column> {
-        self.columns.iter().find(|column| column.key == name || column.heading.eq_ignore_ascii_case(name))
+        let is_it = |heading: &str| heading.eq_ignore_ascii_case(name);
+        self.columns
+            .iter()
+            .find(|column| column.key == name || is_it(column.heading) || column.alias.is_some_and(is_it))
     }
 
     /// The keys that `--columns` asks for, or all.
@@ -84,6 +87,8 @@ impl Schema {
 pub(crate) struct Column {
     pub(crate) key: &'static str,
     pub(crate) heading: &'static str,
+    /// An earlier heading, which `--columns` still takes.
+    alias: Option<&'static str>,
     /// Shown only with `-o wide`, or when asked for by name.
     pub(crate) is_wide: bool,
     pub(crate) is_right: bool,
@@ -102,7 +107,7 @@ enum Cell {
 
 impl Column {
     const fn new(key: &'static str, heading: &'static str, cell: Cell, is_right: bool) -> Self {
-        Self { key, heading, is_wide: false, is_right, cell }
+        Self { key, heading, alias: None, is_wide: false, is_right, cell }
     }
 
     pub(crate) const fn text(key: &'static str, heading: &'static str) -> Self {
@@ -133,6 +138,10 @@ impl Column {
 
     pub(crate) const fn wide(self) -> Self {
         Self { is_wide: true, ..self }
+    }
+
+    pub(crate) const fn alias(self, heading: &'static str) -> Self {
+        Self { alias: Some(heading), ..self }
     }
 
     pub(crate) const fn right(self) -> Self {

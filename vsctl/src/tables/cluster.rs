@@ -82,7 +82,7 @@ pub(crate) static MEMBERSHIPS: Schema = Schema {
     columns: &[
         Column::text("id", "NODE"),
         Column::text("addr", "ADDR"),
-        Column::custom("voter", "RAFT ROLE", show_raft_role),
+        Column::custom("voter", "RAFT ROLE", show_raft_role).alias("MEMBER"),
         Column::text("state", "STATE"),
         Column::custom("roles", "ROLES", |member, _| comma_separated(member, "roles")),
         Column::text("zone", "ZONE"),
@@ -109,7 +109,7 @@ pub(crate) static SNAPSHOTS: Schema = Schema {
         Column::text("node", "NODE"),
         Column::number("index", "INDEX"),
         Column::bytes("bytes", "SIZE"),
-        Column::text("why", "ERROR"),
+        Column::text("why", "ERROR").alias("WHY NOT"),
     ],
 };
 
@@ -138,7 +138,7 @@ pub(crate) static REPLICAS: Schema = Schema {
         Column::number("records", "RECORDS"),
         Column::custom("chain", "CHAIN", |replica, style| show_digest(replica, "chain", style)),
         Column::custom("state", "STATE", |replica, style| show_digest(replica, "state", style)),
-        Column::text("why", "ERROR"),
+        Column::text("why", "ERROR").alias("WHY NOT"),
     ],
 };
 

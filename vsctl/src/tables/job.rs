@@ -82,7 +82,7 @@ row! {
 pub(crate) static JOB_EVENTS: Schema = Schema {
     id: "at",
     keys: keys::<JobEventRow>,
-    columns: &[Column::time("at", "WHEN"), Column::text("text", "DESCRIPTION")],
+    columns: &[Column::time("at", "WHEN"), Column::text("text", "DESCRIPTION").alias("WHAT")],
 };
 
 /// The job that repair or rebalancing runs now, and what waits.

@@ -209,9 +209,9 @@ pub(crate) static CHUNK_LOCATIONS: Schema = Schema {
         Column::bytes("bytes", "SIZE"),
         Column::number("epoch", "EPOCH").wide(),
         Column::custom("places", "ASSIGNED TO", |chunk, _| joined(&chunk["places"], human::display_value)),
-        Column::custom("displaced", "HANDOFFS", show_handoffs),
+        Column::custom("displaced", "HANDOFFS", show_handoffs).alias("STAND-INS"),
         Column::custom("newer", "NEWER LAYOUT", show_newer_layouts),
-        Column::custom("holders", "FOUND ON", show_holders),
+        Column::custom("holders", "FOUND ON", show_holders).alias("HELD BY"),
     ],
 };
 

@@ -129,7 +129,7 @@ impl Node {
     fn members(&self) -> Result<Vec<ClusterMember>, TableError> {
         let state = self.snapshot();
         let voters = self.world.log.voters();
-        let applied = self.applied();
+        let applied = self.applied_indexes();
         let committed = self.committed.get();
         let records = state.view().nodes(None, PAGE_ITEMS_MAX)?;
         let known: BTreeSet<NodeId> = records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();

@@ -28,7 +28,7 @@ pub(crate) enum MaintenanceRequest {
 }
 
 /// The maintenance state of a directory that is opened now.
-pub(super) fn state(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceState {
+pub(super) fn maintenance_state(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceState {
     let compact_bytes_per_s = world.shape().compact_bytes_per_s;
     let terms = MaintenanceConfig {
         scrub: SCRUB,
@@ -37,18 +37,18 @@ pub(super) fn state(world: &World, drive: &Drive, wall_ms: u64) -> MaintenanceSt
         burst_bytes: MOVE_BYTES,
         batch_bytes: MOVE_BYTES,
     };
-    let (damaged, kept) = drive.maintain.clone().unzip();
+    let (damaged, kept) = drive.maintenance.clone().unzip();
     MaintenanceState::restore(terms, kept, damaged.unwrap_or_default(), wall_ms)
 }
 
 impl Store {
     /// Applies an operator's action to every directory.
-    pub(crate) fn request_maintenance(&self, request_maintenance: MaintenanceRequest) {
+    pub(crate) fn request_maintenance(&self, request: MaintenanceRequest) {
         let wall_ms = self.world.wall_ms(self.machine.at);
         for dir in &self.dirs {
             let now = self.world.kernel.now().saturating_sub(dir.opened);
-            let mut state = lock(&dir.state);
-            match request_maintenance {
+            let mut state = lock(&dir.maintenance);
+            match request {
                 MaintenanceRequest::Scrub => state.apply_scrub_action(MaintenanceAction::Start, now, wall_ms),
                 MaintenanceRequest::Compact => {
                     state.apply_compaction_action(MaintenanceAction::Start, Some(1), now, wall_ms)
@@ -82,7 +82,7 @@ impl MaintenanceHost for DirMaintenance {
     }
 
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
-        with(&mut lock(&self.dir.state))
+        with(&mut lock(&self.dir.maintenance))
     }
 
     fn reader(&self) -> &EngineReader<SimDisk> {
@@ -116,7 +116,7 @@ impl MaintenanceHost for DirMaintenance {
     }
 
     fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint) {
-        self.store.machine.drives()[self.dir.drive].maintain = Some((damaged, kept));
+        self.store.machine.drives()[self.dir.drive].maintenance = Some((damaged, kept));
     }
 
     async fn wait_for_action(&self, wait: Duration) {

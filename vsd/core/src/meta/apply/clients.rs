@@ -1,6 +1,6 @@
 //! Client sessions (CON-3).
 
-use vs_core::mutant::{Mutant, is_injected};
+use vs_core::injected;
 
 use super::step::{ApplyContext, ApplyResult, reject};
 use crate::meta::{
@@ -18,7 +18,7 @@ use crate::meta::{
 impl ApplyContext<'_, '_> {
     pub(crate) fn client_open(&mut self, client: ClientId) -> ApplyResult {
         match self.txn.load::<Clients>(&client)? {
-            Some(closed) if closed.is_closed() && is_injected(Mutant::SessionReopened) => {
+            Some(closed) if closed.is_closed() && injected!(SessionReopened) => {
                 counters::decrement(self.txn, Counter::ClosedClients)?;
             }
             Some(closed) if closed.is_closed() => {

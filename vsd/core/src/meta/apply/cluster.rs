@@ -2,9 +2,9 @@
 
 use vs_core::{
     id::{ClusterId, Epoch, NodeId},
+    injected,
     layout::{DesiredState, Layout, LayoutNode},
     limit::SLOTS,
-    mutant::{Mutant, is_injected},
 };
 
 use super::{
@@ -50,7 +50,7 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn tick(&mut self, term: LeaderTerm, elapsed_ms: u64) -> ApplyResult {
         let mut clock = self.view().clock()?.after_tick(term, elapsed_ms);
-        if is_injected(Mutant::WallClockTrusted)
+        if injected!(WallClockTrusted)
             && let Some(created) = self.view().cluster()?
         {
             clock.now.0 = clock.now.0.max(self.wall_ms.saturating_sub(created.created_ms));

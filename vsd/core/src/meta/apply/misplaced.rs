@@ -6,9 +6,9 @@ use vs_core::{
     group::ChunkGroup,
     hash::ChunkHash,
     id::NodeId,
+    injected,
     layout::{DesiredState, Layout, LayoutNode},
     manifest::{MisplacedReplica, Part},
-    mutant::{Mutant, is_injected},
 };
 
 use super::step::{ApplyContext, ApplyError, reject};
@@ -36,7 +36,7 @@ impl ApplyContext<'_, '_> {
             let bytes = placement.check(named, &layout, &layouts)?;
             let row = parts::to_row(asset.id, named);
             if self.txn.load::<MisplacedRows>(&row)?.is_some() {
-                if is_injected(Mutant::MissingReplicaUncounted) {
+                if injected!(MissingReplicaUncounted) {
                     let counted =
                         if named.handoff.is_some() { &mut asset.handoffs } else { &mut asset.missing_replicas };
                     *counted = counted.saturating_sub(1);
@@ -102,7 +102,7 @@ impl PartPlacement {
             [group] => self.is_only_handoff(handoff, named, *group),
             groups => groups.iter().any(|group| self.is_outside_group(handoff, *group)),
         };
-        if !is_alone && !is_injected(Mutant::TwoMembersOnOneHandoff) {
+        if !is_alone && !injected!(TwoMembersOnOneHandoff) {
             return reject(Reason::HandoffInGroup { handoff, node: named.location });
         }
         Ok(*bytes)

@@ -3,9 +3,9 @@
 use uuid::Uuid;
 use vs_core::{
     id::{DirId, Epoch, JobId, NodeId},
+    injected,
     layout::Layout,
     limit::WEIGHT_MILLI_MAX,
-    mutant::{Mutant, is_injected},
 };
 
 use super::step::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
@@ -102,7 +102,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn register(&mut self, spec: &NodeSpec, key: Option<Uuid>) -> Result<NodeRecord, ApplyError> {
-        let reused = match is_injected(Mutant::NodeIdReused) {
+        let reused = match injected!(NodeIdReused) {
             true => nodes::all(self.txn)?.into_iter().find(|node| node.removed),
             false => None,
         };

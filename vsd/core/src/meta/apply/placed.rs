@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     id::{AssetId, Epoch, NodeId, Version},
+    injected,
     layout::{DesiredState, Layout, Scheme},
-    mutant::{Mutant, is_injected},
 };
 
 use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
@@ -87,7 +87,7 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::AssetUnfinished { asset: asset.id });
         }
         match asset.pending {
-            Some(_) if is_injected(Mutant::PlacedWhilePending) => Ok(()),
+            Some(_) if injected!(PlacedWhilePending) => Ok(()),
             Some(pending) => reject(Reason::VersionPending { asset: asset.id, version: pending.version }),
             None => Ok(()),
         }

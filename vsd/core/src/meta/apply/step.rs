@@ -1,6 +1,6 @@
 //! What all commands share: the context in which one is applied, and checks of its parameters.
 
-use vs_core::mutant::{Mutant, is_injected};
+use vs_core::injected;
 
 use crate::meta::{
     table::{
@@ -51,7 +51,7 @@ impl ApplyContext<'_, '_> {
     /// Rejects a command that was proposed by an earlier leader.
     pub(crate) fn check_term(&self, term: LeaderTerm) -> Result<(), ApplyError> {
         let current = self.view().clock()?.term;
-        if term != current && !is_injected(Mutant::OldExecutorResumed) {
+        if term != current && !injected!(OldExecutorResumed) {
             return reject(Reason::OldTerm { term, current });
         }
         Ok(())

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     id::VideoId,
+    injected,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
-    mutant::{Mutant, is_injected},
 };
 
 use super::{
@@ -93,7 +93,7 @@ impl ApplyContext<'_, '_> {
         videos::remove(self.txn, video.id)?;
         self.event(EventKind::VideoPurged { video: video.id, title: video.title })?;
         let is_last = self.view().videos_of(video.asset, 1)?.is_empty();
-        if (is_last || is_injected(Mutant::SharedAssetPurged))
+        if (is_last || injected!(SharedAssetPurged))
             && let Some(asset) = self.view().asset(video.asset)?
         {
             self.fail_open_upload(&asset, Reason::VideoRemoved)?;

@@ -2,8 +2,8 @@
 
 use vs_core::{
     id::{Epoch, NodeId},
+    injected,
     layout::{DesiredState, Layout},
-    mutant::{Mutant, is_injected},
 };
 
 use super::counters::{self, Counter};
@@ -87,8 +87,7 @@ pub(crate) fn may_hold_chunks(layout: &Layout, node: NodeId) -> bool {
 
 /// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor needed by an asset.
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
-    let oldest =
-        epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !is_injected(Mutant::EpochForgottenTooEarly));
+    let oldest = epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !injected!(EpochForgottenTooEarly));
     let needed = oldest.or(current_epoch(txn)?).unwrap_or_default();
     for (epoch, _) in page::<Layouts>(txn, &[Layouts::TAG], None, PRUNED_MAX)? {
         if epoch >= needed {
