@@ -4,6 +4,8 @@
 
 use std::{fmt, str::FromStr};
 
+use crate::{id::NodeId, text::counted};
+
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident = $number:literal, $exit:ident, $retry:literal;)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -57,6 +59,8 @@ codes! {
     WrongOffset = "0602", Conflict, true;
     /// A newer writer has taken over the upload.
     Fenced = "0603", Conflict, false;
+    /// The node belongs to another cluster than the client expects.
+    OtherCluster = "0604", Conflict, false;
     NoQuorum = "0701", Unavailable, true;
     /// No node answers.
     Unreachable = "0702", Unavailable, true;
@@ -137,6 +141,14 @@ impl Failure {
     pub fn hint(mut self, hint: impl Into<String>) -> Self {
         self.hint = Some(hint.into());
         self
+    }
+
+    /// Client and server both refuse to remove a node with the last replicas of videos.
+    #[must_use]
+    pub fn loss_not_accepted(node: NodeId, videos: u64) -> Self {
+        Self::new(ErrorCode::NotConfirmed, format!("removing {node} would lose {}", counted(videos, "video")))
+            .because("start the nodes that are down, or their disks in another machine; nothing was changed")
+            .hint(format!("to give the videos up: `vsctl node rm {node} --lost --accept-loss`"))
     }
 }
 

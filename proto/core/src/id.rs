@@ -8,6 +8,25 @@ use std::{fmt, str::FromStr};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+/// The lowest bit of the incarnation in a number.
+pub const INCARNATION_BIT: u32 = 48;
+
+/// `7`, or `2r1` for the second number after the first recovery.
+fn write_number(number: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    match number >> INCARNATION_BIT {
+        0 => write!(f, "{number}"),
+        incarnation => write!(f, "{}r{incarnation}", number % (1 << INCARNATION_BIT) + 1),
+    }
+}
+
+/// Reads that form, and any number in full.
+fn parse_number(text: &str) -> Option<u64> {
+    let Some((nth, incarnation)) = text.split_once('r') else { return text.parse().ok() };
+    let offset = nth.parse::<u64>().ok()?.checked_sub(1).filter(|offset| offset >> INCARNATION_BIT == 0)?;
+    let incarnation = incarnation.parse::<u16>().ok().filter(|incarnation| *incarnation > 0)?;
+    Some(u64::from(incarnation) << INCARNATION_BIT | offset)
+}
+
 macro_rules! number_id {
     ($(#[$doc:meta])* $name:ident, $prefix:literal) => {
         $(#[$doc])*
@@ -25,7 +44,8 @@ macro_rules! number_id {
 
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                write!(f, concat!($prefix, "{}"), self.0)
+                f.write_str($prefix)?;
+                write_number(self.0, f)
             }
         }
 
@@ -39,8 +59,7 @@ macro_rules! number_id {
             type Err = InvalidId;
 
             fn from_str(s: &str) -> Result<Self, InvalidId> {
-                let digits = s.strip_prefix($prefix).unwrap_or(s);
-                digits.parse().map(Self).map_err(|_| InvalidId)
+                parse_number(s.strip_prefix($prefix).unwrap_or(s)).map(Self).ok_or(InvalidId)
             }
         }
     };

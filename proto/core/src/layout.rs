@@ -101,6 +101,20 @@ impl std::fmt::Display for Scheme {
 }
 
 impl Layout {
+    /// The same slots in a later epoch, with `successor` in the place of `node`; none if `node` is not listed.
+    #[must_use]
+    pub fn with_successor(mut self, epoch: Epoch, node: NodeId, successor: NodeId) -> Option<Self> {
+        let at = u16::try_from(self.nodes.iter().position(|listed| listed.id == node)?).ok()?;
+        // the successor has the highest id, and nodes are listed in the order of their ids
+        let listed = self.nodes.remove(at.into());
+        let last = u16::try_from(self.nodes.len()).ok()?;
+        self.nodes.push(LayoutNode { id: successor, ..listed });
+        for position in self.slots.iter_mut().flatten().filter(|position| **position >= at) {
+            *position = if *position == at { last } else { *position - 1 };
+        }
+        Some(Self { epoch, ..self })
+    }
+
     /// The layout of a cluster of one: every slot on that node.
     #[must_use]
     pub fn single(node: LayoutNode) -> Self {

@@ -22,7 +22,7 @@ pub const SLOTS: usize = 4096;
 pub const DEFAULT_WEIGHT_MILLI: u32 = 1_000;
 pub const WEIGHT_MILLI_MAX: u32 = 100_000;
 /// Shortest id prefix that is accepted from people.
-pub const ID_PREFIX_MIN: usize = 4;
+pub const ID_PREFIX_MIN: usize = 3;
 /// Longest title, in characters.
 pub const TITLE_CHARS_MAX: usize = 500;
 /// Longest description, in characters.

@@ -1,4 +1,6 @@
-//! Makes text from users and files safe to show.
+//! Makes text from users and files safe to show, and to type into a shell.
+
+use std::path::Path;
 
 /// Escapes everything that could move the cursor, change colours or reverse the reading order.
 #[must_use]
@@ -17,6 +19,37 @@ pub fn sanitize(text: &str) -> String {
 /// Bidirectional controls (Unicode UAX #9), line separators and the byte order mark.
 fn is_directional(char: char) -> bool {
     matches!(char, '\u{200e}' | '\u{200f}' | '\u{061c}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
+}
+
+/// Quotes a word for a shell, if it needs quotes.
+#[must_use]
+pub fn shell_quote(word: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "/._-+=:@%,".contains(c);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
+}
+
+/// Quotes a path for a shell, so that it cannot be taken for a flag.
+#[must_use]
+pub fn shell_quote_path(path: &Path) -> String {
+    let word = path.display().to_string();
+    shell_quote(&if word.starts_with('-') { format!("./{word}") } else { word })
+}
+
+/// `1 video`, `2 videos`.
+#[must_use]
+pub fn counted(count: impl std::fmt::Display, noun: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
+}
+
+/// How a cluster with few nodes keeps its videos: `1 copy, on 1 node`.
+#[must_use]
+pub fn copies_on_nodes(nodes: usize) -> String {
+    format!("{nodes} {}, on {}", if nodes == 1 { "copy" } else { "copies" }, counted(nodes, "node"))
 }
 
 #[cfg(test)]

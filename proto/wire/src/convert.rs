@@ -218,6 +218,31 @@ pub fn parse_tag(text: &str) -> v1::Tag {
     v1::Tag { key: key.to_owned(), value: value.to_owned() }
 }
 
+impl v1::VideoStatus {
+    /// As people and JSON have it.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Unspecified => "unknown",
+            Self::Uploading => "uploading",
+            Self::Processing => "processing",
+            Self::Ready => "ready",
+            Self::Failed => "failed",
+            Self::Trashed => "trashed",
+        }
+    }
+}
+
+impl v1::Video {
+    /// The status of a damaged video that is otherwise ready. On the wire it stays ready, since parts of it still play.
+    pub const DAMAGED: &str = "damaged";
+
+    #[must_use]
+    pub fn status_name(&self) -> &'static str {
+        if self.damaged && self.status() == v1::VideoStatus::Ready { Self::DAMAGED } else { self.status().name() }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

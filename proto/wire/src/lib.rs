@@ -35,3 +35,6 @@ pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("generated/vs.v1.bin");
 
 /// Largest message either side accepts, in bytes: an upload piece or a manifest with room to spare.
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
+
+/// Metadata of a call: the id of the cluster that it is meant for. Nodes of other clusters refuse it.
+pub const CLUSTER_KEY: &str = "vs-cluster";

@@ -7,7 +7,6 @@ use vs_core::error::{ErrorCode, Failure};
 use crate::v1;
 
 /// The trailer that carries the encoded [`v1::Failure`].
-/// The trailer in which the failure of a call travels.
 pub const FAILURE_TRAILER: &str = "vs-failure-bin";
 
 /// The one mapping of our codes to gRPC's.
@@ -22,7 +21,7 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         ErrorCode::LocalFile | ErrorCode::DataDir => Grpc::FailedPrecondition,
         ErrorCode::Denied => Grpc::PermissionDenied,
         ErrorCode::NotFound => Grpc::NotFound,
-        ErrorCode::Conflict | ErrorCode::WrongOffset => Grpc::FailedPrecondition,
+        ErrorCode::Conflict | ErrorCode::WrongOffset | ErrorCode::OtherCluster => Grpc::FailedPrecondition,
         ErrorCode::Fenced => Grpc::Aborted,
         ErrorCode::NoQuorum | ErrorCode::Unreachable | ErrorCode::Busy | ErrorCode::NotLeader => Grpc::Unavailable,
         ErrorCode::Integrity => Grpc::DataLoss,

@@ -37,7 +37,7 @@ pub(super) fn maintenance_state(world: &World, drive: &Drive, wall_ms: u64) -> M
         burst_bytes: MOVE_BYTES,
         batch_bytes: MOVE_BYTES,
     };
-    let (damaged, kept) = drive.maintenance.clone().unzip();
+    let (damaged, kept) = drive.saved_maintenance.clone().unzip();
     MaintenanceState::restore(terms, kept, damaged.unwrap_or_default(), wall_ms)
 }
 
@@ -116,7 +116,7 @@ impl MaintenanceHost for DirMaintenance {
     }
 
     fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint) {
-        self.store.machine.drives()[self.dir.drive].maintenance = Some((damaged, kept));
+        self.store.machine.drives()[self.dir.drive].saved_maintenance = Some((damaged, kept));
     }
 
     async fn wait_for_action(&self, wait: Duration) {

@@ -90,7 +90,8 @@ impl FailureDetector {
     }
 
     /// How long the node has been silent while this leader watched.
-    fn silent_ms(&self, node: NodeId, now_ms: u64) -> u64 {
+    #[must_use]
+    pub fn silent_ms(&self, node: NodeId, now_ms: u64) -> u64 {
         let heard_ms = self.last_heartbeat_ms.get(&node).copied().unwrap_or_default();
         now_ms.saturating_sub(heard_ms.max(self.watching_since_ms))
     }

@@ -30,7 +30,7 @@ pub struct ClusterNode {
     pub damaged: u64,
     /// Changes whenever a change of the data directories may have lost replicas.
     pub dirs_generation: u64,
-    /// Age of the last heartbeat; none when there never was one.
+    /// How long the current leader has waited for a heartbeat, if that is known.
     pub heartbeat_age_ms: Option<u64>,
 }
 

@@ -96,7 +96,7 @@ pub async fn store_group<S: NodeHost>(
                 in_flight.extend(puts.into_iter().map(put));
                 until
             }
-            WriteStep::Stored { displaced } => return Ok(displaced),
+            WriteStep::Stored { misplaced } => return Ok(misplaced),
             WriteStep::Failed(error) => return Err(error.into()),
         };
         let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
@@ -175,7 +175,7 @@ pub enum WriteStep {
     },
     /// A quorum is durable. These members are on handoff nodes or missing.
     Stored {
-        displaced: Vec<MisplacedReplica>,
+        misplaced: Vec<MisplacedReplica>,
     },
     Failed(QuorumError),
 }
@@ -299,7 +299,7 @@ impl GroupWrite {
             .flat_map(|attempt| [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]);
         match limits.filter(|until| *until > now).min() {
             Some(until) => WriteStep::Wait { puts, until },
-            None if self.quorum_at.is_some() => WriteStep::Stored { displaced: self.misplaced() },
+            None if self.quorum_at.is_some() => WriteStep::Stored { misplaced: self.misplaced() },
             None => WriteStep::Failed(self.quorum_error(&state_of)),
         }
     }

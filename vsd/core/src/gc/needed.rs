@@ -3,6 +3,7 @@
 //! A node needs a chunk while its asset is being written, when any layout from the asset's to the current one places it
 //! there, or when the node is its handoff. Uncertain cases count as needed. So do all chunks of an asset placed by a
 //! layout of an earlier incarnation: the lost log entries may have moved them.
+//! A node that rejoined under a new id needs all chunks that it brought along, until their asset is placed again.
 
 #[cfg(test)]
 mod tests;
@@ -41,7 +42,7 @@ pub struct NodeRetention<'a> {
     node: NodeId,
     /// Oldest first.
     layouts: Vec<Layout>,
-    /// The lowest epoch of this incarnation.
+    /// The lowest epoch of this incarnation after which no layout lists an earlier id of the node.
     epoch_min: Epoch,
 }
 
@@ -56,6 +57,9 @@ impl<'a> NodeRetention<'a> {
             let from = layouts.last().map_or(Epoch(0), |layout| layout.epoch.next());
             let page = view.layouts_since(from, PAGE_ITEMS_MAX)?;
             if page.is_empty() {
+                let previous_ids = view.node(node)?.map(|node| node.previous_ids).unwrap_or_default();
+                let last_before = layouts.iter().rfind(|layout| previous_ids.iter().any(|id| layout.contains(*id)));
+                let epoch_min = last_before.map_or(epoch_min, |layout| layout.epoch.next().max(epoch_min));
                 return Ok(Self { view, node, layouts, epoch_min });
             }
             layouts.extend(page);

@@ -102,7 +102,7 @@ impl LayoutPlanner {
             self.pending_nodes = None;
             return Ok(None);
         }
-        let since = self.pending_nodes.as_ref().filter(|(wished, _)| *wished == desired).map(|(_, since)| *since);
+        let since = self.pending_nodes.as_ref().filter(|(pending, _)| *pending == desired).map(|(_, since)| *since);
         let Some(since) = since else {
             self.pending_nodes = Some((desired, now));
             return Ok(None);

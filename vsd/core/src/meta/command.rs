@@ -104,6 +104,17 @@ pub enum Command {
         #[serde(default)]
         key: Option<Uuid>,
     },
+    /// A node that lost its log or was removed registers under a new id, which replaces `previous`.
+    NodeRejoin {
+        /// Drawn by the node, so that a retry is the same node.
+        key: Uuid,
+        spec: NodeSpec,
+        previous: NodeId,
+    },
+    /// Raises the command version of the cluster, and does one step of the migration to it.
+    Upgrade {
+        version: u32,
+    },
     /// Changes nothing: marks a point of the log at which replicas are compared.
     Mark,
 
@@ -281,6 +292,57 @@ pub enum Command {
     Housekeep {
         limit: u32,
     },
+}
+
+impl Command {
+    /// The command version that a node needs to apply it (`formats.md#command-versions`).
+    #[must_use]
+    pub fn version(&self) -> u32 {
+        // no wildcard, so that a new command has to name its version
+        match self {
+            Self::Upgrade { version } => (*version).max(4),
+            Self::NodeRejoin { .. } => 4,
+            Self::Bootstrap { .. }
+            | Self::NodeUpdate { .. }
+            | Self::Tick { .. }
+            | Self::NodeJoin { .. }
+            | Self::NodeSet { .. }
+            | Self::NodeSetDesiredState { .. }
+            | Self::NodeRemove { .. }
+            | Self::LayoutSet { .. }
+            | Self::NodeReadmit { .. }
+            | Self::Mark
+            | Self::ClientOpen { .. }
+            | Self::ClientClose { .. }
+            | Self::UploadBegin(_)
+            | Self::UploadReceived { .. }
+            | Self::UploadTakeOver { .. }
+            | Self::LeaseRenew { .. }
+            | Self::PartPut { .. }
+            | Self::OriginalStored { .. }
+            | Self::Commit { .. }
+            | Self::UploadFail { .. }
+            | Self::UploadAbort { .. }
+            | Self::VideoEdit { .. }
+            | Self::VideoTrash { .. }
+            | Self::VideoRestore { .. }
+            | Self::VideoPurge { .. }
+            | Self::AssetPlaced { .. }
+            | Self::AssetDamaged { .. }
+            | Self::VersionBegin { .. }
+            | Self::VersionCommit { .. }
+            | Self::VersionAbort { .. }
+            | Self::RedundancySet { .. }
+            | Self::ViewsAdd { .. }
+            | Self::JobPut { .. }
+            | Self::JobControl { .. }
+            | Self::MovesStop { .. }
+            | Self::MovesStart
+            | Self::SettingSet { .. }
+            | Self::SettingReset { .. }
+            | Self::Housekeep { .. } => 3,
+        }
+    }
 }
 
 /// What an operator can do with a job.

@@ -23,8 +23,9 @@ use super::{
         nodes::Nodes,
         parts::{MisplacedRows, PartBytes, Parts},
         settings::Settings,
+        upgrade::Upgrade,
         uploads::Uploads,
-        videos::{ByAsset, ByTitle, Videos},
+        videos::{ByAge, ByAsset, ByTitle, Videos},
     },
     tables::{KvPair, KvStore, TableError},
     view::View,
@@ -50,12 +51,14 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 22] = [
+const TABLES: [(u8, CheckRecord); 24] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
     table_check::<EndedIncarnations>(),
+    table_check::<Upgrade>(),
     table_check::<Videos>(),
+    table_check::<ByAge>(),
     table_check::<ByTitle>(),
     table_check::<ByAsset>(),
     table_check::<Assets>(),

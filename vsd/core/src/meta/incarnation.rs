@@ -5,10 +5,12 @@
 //! [`AssetIdState::Unknown`](super::table::AssetIdState), never dead. This is not a command: it runs while the node is
 //! stopped. Indexes of the log continue; sent to other nodes, they also carry the incarnation ([`global_log_index`]).
 
+use vs_core::id::INCARNATION_BIT;
+
 use super::{
     table::{
         cluster::{Cluster, EndedIncarnations},
-        counters::{self, Counter, INCARNATION_BIT},
+        counters::{self, Counter},
         events::{self, EventKind},
         layouts,
     },

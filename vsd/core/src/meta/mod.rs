@@ -28,9 +28,11 @@
 //! | `02` | [`table::cluster`] | - | cluster id and incarnation |
 //! | `03` | [`table::clock`] | - | cluster time |
 //! | `04` | [`table::cluster`], ended incarnations | incarnation u16 | first asset id that may be lost |
+//! | `05` | [`table::upgrade`] | - | [`UpgradeRecord`](table::UpgradeRecord) |
 //! | `10` | [`table::videos`] | video | [`VideoRecord`](table::VideoRecord) |
 //! | `11` | [`table::videos`], by title | SHA-256 of the title, video | - |
 //! | `12` | [`table::videos`], by asset | asset, video | - |
+//! | `13` | [`table::videos`], by age | inverted log index and wall time, video | - |
 //! | `20` | [`table::assets`] | asset | [`AssetRecord`](table::AssetRecord) |
 //! | `21` | [`table::parts`] | asset, version, ballot, track, number | the encoded part |
 //! | `22` | [`table::parts`], misplaced replicas | asset, chunk, node, handoff node or 0 | - |
@@ -49,6 +51,7 @@
 
 pub mod apply;
 pub(crate) mod command;
+pub(crate) mod compare;
 pub(crate) mod family;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
@@ -60,6 +63,7 @@ pub(crate) mod test;
 pub(crate) mod view;
 
 pub use command::{Command, CommandEntry, JobAction, UploadBegin};
+pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
 pub use layout_cache::LayoutCache;

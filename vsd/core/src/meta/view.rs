@@ -26,8 +26,9 @@ use super::{
         nodes::{NodeRecord, Nodes},
         parts::{self, MisplacedRows, Parts},
         settings::{self, SettingName},
+        upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadRecord, Uploads},
-        videos::{self, VideoRecord, Videos},
+        videos::{self, ListPosition, VideoRecord, Videos},
     },
     tables::{KvStore, TableError},
 };
@@ -78,6 +79,10 @@ impl<'a> View<'a> {
         load::<Cluster>(self.tables, &())
     }
 
+    pub fn upgrade(&self) -> Read<UpgradeRecord> {
+        Ok(load::<Upgrade>(self.tables, &())?.unwrap_or_default())
+    }
+
     pub fn clock(&self) -> Read<Clock> {
         Ok(load::<Clocks>(self.tables, &())?.unwrap_or_default())
     }
@@ -95,30 +100,54 @@ impl<'a> View<'a> {
         self.list::<Videos>(after, limit)
     }
 
+    /// The same, newest first. Complete only with [`UpgradeRecord::has_age_index`].
+    pub fn newest_videos(&self, after: Option<ListPosition>, limit: u32) -> Read<Vec<VideoRecord>> {
+        videos::newest_first(self.tables, after, clamped(limit))
+    }
+
     /// Those that share an asset.
     pub fn videos_of(&self, asset: AssetId, limit: u32) -> Read<Vec<VideoRecord>> {
         videos::of_asset(self.tables, asset, clamped(limit))
     }
 
-    /// The video that `text` names: a whole id, a prefix of one, or an exact title.
+    /// The video that `text` names: an id, a prefix of one or an exact title, or else the name of its file. A prefix of
+    /// the shortest length comes last, because words such as "300" and "Ace" look like one.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
-        let mut found = match prefix_range(text) {
-            Some((from, to)) => {
-                let found = family::range::<Videos>(self.tables, &from, &to, CANDIDATES_MAX + 1)?;
-                found.into_iter().map(|(_, video)| video).collect()
-            }
-            None => Vec::new(),
-        };
+        let mut found = self.videos_with_prefix(text, ID_PREFIX_MIN + 1)?;
         for video in videos::with_title(self.tables, text, CANDIDATES_MAX + 1)? {
-            if found.iter().all(|known: &VideoRecord| known.id != video.id) {
+            if found.iter().all(|known| known.id != video.id) {
                 found.push(video);
             }
+        }
+        if found.is_empty() {
+            found = self.videos_with_file_name(text)?;
+        }
+        if found.is_empty() {
+            found = self.videos_with_prefix(text, ID_PREFIX_MIN)?;
         }
         if found.len() > 1 {
             found.truncate(CANDIDATES_MAX);
             return Ok(VideoMatch::Ambiguous(found));
         }
         Ok(found.pop().map_or(VideoMatch::None, |video| VideoMatch::One(Box::new(video))))
+    }
+
+    fn videos_with_prefix(&self, text: &str, digits_min: usize) -> Read<Vec<VideoRecord>> {
+        let Some((from, to)) = prefix_range(text, digits_min) else { return Ok(Vec::new()) };
+        let found = family::range::<Videos>(self.tables, &from, &to, CANDIDATES_MAX + 1)?;
+        Ok(found.into_iter().map(|(_, video)| video).collect())
+    }
+
+    /// Reads all videos: there is no index for it.
+    fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
+        let (mut found, mut after) = (Vec::new(), None);
+        while found.len() <= CANDIDATES_MAX {
+            let page = self.videos(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+            found.extend(page.into_iter().filter(|video| video.has_file_name(name)));
+        }
+        Ok(found)
     }
 
     pub fn asset(&self, id: AssetId) -> Read<Option<AssetRecord>> {
@@ -307,9 +336,9 @@ fn clamped(limit: u32) -> usize {
 }
 
 /// The keys of all videos whose id begins with `text`, if it can be the prefix of one. Hyphens are ignored.
-fn prefix_range(text: &str) -> Option<(Vec<u8>, Vec<u8>)> {
+fn prefix_range(text: &str, digits_min: usize) -> Option<(Vec<u8>, Vec<u8>)> {
     let nibbles: Option<Vec<u8>> = text.chars().filter(|c| *c != '-').map(nibble).collect();
-    let nibbles = nibbles.filter(|nibbles| (ID_PREFIX_MIN..=32).contains(&nibbles.len()))?;
+    let nibbles = nibbles.filter(|nibbles| (digits_min..=32).contains(&nibbles.len()))?;
     let bytes = |filler: u8| {
         let padded: Vec<u8> = nibbles.iter().copied().chain(std::iter::repeat(filler)).take(32).collect();
         padded.chunks_exact(2).map(|pair| pair[0] << 4 | pair[1]).collect::<Vec<u8>>()

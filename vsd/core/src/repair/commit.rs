@@ -36,14 +36,14 @@ impl PartLocations {
         let layouts = subject.epochs.layouts();
         let (mut all, mut to_verify) = (ReplicaLocations::new(), ReplicaLocations::new());
         for group in part.groups(asset.id, asset.scheme) {
-            let (displaced, fallback) = (subject.misplaced.of_group(&group), None);
+            let (misplaced, fallback) = (subject.misplaced.of_group(&group), None);
             let (since, target) = (&layouts[0], &layouts[to]);
             let placement = GroupPlacement {
                 group: &group,
                 placed_layout: since,
                 target,
                 fallback_layout: fallback,
-                displaced: &displaced,
+                misplaced: &misplaced,
             };
             to_verify.extend(placement.replicas_to_verify());
             all.extend(group.replica_locations(target).map(|(node, chunk)| (node, chunk.hash)));

@@ -422,7 +422,7 @@ impl<S: NodeHost> Migration<'_, S> {
         let locations = placed.replica_locations(&self.layout).map(|(node, chunk)| (node, chunk.hash)).collect();
         let mut data = placed.members;
         let parity = data.split_off(placed.data_count);
-        Ok((no, StoredGroup { data, parity, displaced: Vec::new() }, locations))
+        Ok((no, StoredGroup { data, parity, misplaced: Vec::new() }, locations))
     }
 
     /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while a node restarts.

@@ -103,7 +103,7 @@ pub struct GroupPlacement<'a> {
     /// The newest layout, if it is not the target.
     pub fallback_layout: Option<&'a Layout>,
     /// Recorded handoffs and missing replicas of the group.
-    pub displaced: &'a [MisplacedReplica],
+    pub misplaced: &'a [MisplacedReplica],
 }
 
 impl GroupPlacement<'_> {
@@ -120,7 +120,7 @@ impl GroupPlacement<'_> {
     }
 
     fn handoffs(&self) -> impl Iterator<Item = (NodeId, ChunkHash)> + '_ {
-        self.displaced.iter().filter_map(|displaced| Some((displaced.handoff?, displaced.chunk)))
+        self.misplaced.iter().filter_map(|misplaced| Some((misplaced.handoff?, misplaced.chunk)))
     }
 
     pub fn plan_repair(
@@ -206,7 +206,7 @@ impl GroupPlacement<'_> {
         let since: Vec<_> = self.group.replica_locations(self.placed_layout).collect();
         let differs = |place: usize, node: NodeId, chunk: &ChunkHash| match since.get(place) {
             Some((before, _)) if *before == node => {
-                self.displaced.iter().any(|displaced| (displaced.chunk, displaced.location) == (*chunk, node))
+                self.misplaced.iter().any(|misplaced| (misplaced.chunk, misplaced.location) == (*chunk, node))
             }
             _ => true,
         };
@@ -282,7 +282,7 @@ mod tests {
                 placed_layout: &since,
                 target: &target,
                 fallback_layout: None,
-                displaced: &[],
+                misplaced: &[],
             };
             placement.replicas_to_verify().into_iter().map(|(node, _)| node.0).collect::<BTreeSet<_>>()
         };
@@ -324,7 +324,7 @@ mod tests {
                 placed_layout: &since,
                 target: &target,
                 fallback_layout: None,
-                displaced: &[],
+                misplaced: &[],
             };
             let before: BTreeSet<_> = group.replica_locations(&since).map(|(node, chunk)| (node, chunk.hash)).collect();
             let held = |node, chunk: &ChunkHash| {
@@ -356,7 +356,7 @@ mod tests {
                 placed_layout: &first,
                 target: &first,
                 fallback_layout: Some(&newest),
-                displaced: &[],
+                misplaced: &[],
             };
             let plan = placement.plan_repair(state_of, held);
             assert!(plan.health != GroupHealth::Missing && !plan.waiting_for.is_empty(), "{dead} dead: {plan:?}");
@@ -367,7 +367,7 @@ mod tests {
             placed_layout: &first,
             target: &first,
             fallback_layout: None,
-            displaced: &[],
+            misplaced: &[],
         };
         let held = |node: NodeId, _: &ChunkHash| {
             if node == NodeId(5) { ReplicaState::Stored } else { ReplicaState::Missing }
@@ -408,7 +408,7 @@ mod tests {
             let (since, target) = (layout(1, &[1, 2, 3, 4, 5]), layout(2, &[6, 1, 3, 4, 7]));
             let chunk = |member: usize| group.members[member % group.members.len()].hash;
             let has: BTreeSet<_> = held.iter().map(|(node, member)| (NodeId(*node), chunk(*member))).collect();
-            let displaced: Vec<_> = handoff_at.into_iter().map(|(place, handoff)| {
+            let misplaced: Vec<_> = handoff_at.into_iter().map(|(place, handoff)| {
                 let places: Vec<_> = group.replica_locations(&since).collect();
                 let (node, chunk) = places[place % places.len()];
                 MisplacedReplica { chunk: chunk.hash, location: node, handoff: Some(NodeId(8 + handoff % 2)) }
@@ -419,7 +419,7 @@ mod tests {
             };
             let newest = layout(3, &[8, 1, 6, 2, 5]);
             let fallback = has_fallback.then_some(&newest);
-            let placement = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, displaced: &displaced };
+            let placement = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, misplaced: &misplaced };
             let plan = placement.plan_repair(state_of, reported);
 
             let mut after = has.clone();

@@ -243,13 +243,13 @@ impl Survey {
         for name in part_ids(asset) {
             let Some(part) = load_part(state, asset, name)? else { return Ok(()) };
             let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
-            let displaced: Vec<_> = groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
-            let placements = groups.iter().zip(&displaced).map(|(group, displaced)| GroupPlacement {
+            let misplaced: Vec<_> = groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
+            let placements = groups.iter().zip(&misplaced).map(|(group, misplaced)| GroupPlacement {
                 group,
                 placed_layout: &layouts[0],
                 target: &layouts[to],
                 fallback_layout: fallback,
-                displaced,
+                misplaced,
             });
             let placements: Vec<_> = placements.collect();
             let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
@@ -346,7 +346,7 @@ impl Survey {
                 losses_tolerated: plan.losses_tolerated,
                 group: group.clone(),
                 epochs: subject.epochs.clone(),
-                displaced: placement.displaced.to_vec(),
+                misplaced: placement.misplaced.to_vec(),
                 writes,
                 fullness: 0,
             });
@@ -399,7 +399,7 @@ mod tests {
             losses_tolerated: tolerated,
             group: ChunkGroup::replicated(chunk, 3),
             epochs: LayoutHistory::none(),
-            displaced: Vec::new(),
+            misplaced: Vec::new(),
             writes: vec![(NodeId(1), 0)],
             fullness,
         }

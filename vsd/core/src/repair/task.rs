@@ -63,7 +63,7 @@ pub(crate) struct CopyTask {
     pub(crate) losses_tolerated: usize,
     pub(crate) group: ChunkGroup,
     pub(crate) epochs: LayoutHistory,
-    pub(crate) displaced: Vec<MisplacedReplica>,
+    pub(crate) misplaced: Vec<MisplacedReplica>,
     /// Nodes, and the members to write to them.
     pub(crate) writes: Vec<(NodeId, usize)>,
     /// How full the fullest target disk of the asset is, in percent.
@@ -105,7 +105,7 @@ impl CopyTask {
             layouts: self.epochs.layouts(),
             nodes: &nodes,
             unavailable: &away,
-            misplaced: &self.displaced,
+            misplaced: &self.misplaced,
         };
         let mut want: Vec<_> = self.writes.iter().map(|(_, member)| *member).collect();
         want.sort_unstable();

@@ -23,8 +23,8 @@ use super::{
 };
 use crate::mutants::injected;
 
-/// Required free space for a batch, besides the headers of moved records.
-const ROOM_BYTES_MIN: u64 = 8 << 20;
+/// With less free space than this, besides the headers of moved records, records are moved one at a time.
+const BATCH_ROOM_BYTES: u64 = 8 << 20;
 /// Lookups while the index is locked once.
 const LOOKUPS_MAX: usize = 1024;
 
@@ -37,6 +37,8 @@ pub struct Compaction<D: Disk> {
     next: usize,
     bytes_total: u64,
     bytes_left: u64,
+    /// The disk has room for one record at a time.
+    is_short_of_space: bool,
 }
 
 #[derive(Debug, Default)]
@@ -80,7 +82,7 @@ impl<D: Disk> Compaction<D> {
             let Some(plan) = Self::of(reader, &held) else { continue };
             if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated) {
                 reader.0.state_mut().files.mark_not_worth_compacting(plan.superblock.number, garbage_percent_min);
-            } else if plan.fits(reader) {
+            } else if let Some(plan) = plan.fitted(reader) {
                 return Ok(Some(plan));
             }
         }
@@ -88,7 +90,7 @@ impl<D: Disk> Compaction<D> {
     }
 
     /// The records to move out of a superblock; `None` if its footer is unreadable.
-    fn of(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>) -> Option<Self> {
+    pub(super) fn of(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>) -> Option<Self> {
         let entries = footer_of(reader, held)?;
         let number = held.superblock.number;
         let (chunks, tombstones): (Vec<_>, Vec<_>) =
@@ -99,14 +101,15 @@ impl<D: Disk> Compaction<D> {
             .extend(needed_tombstones(reader, number, &tombstones).iter().map(|entry| IndexEntry::new(number, entry)));
         let bytes_total = records.iter().map(|entry| record_bytes(entry.location.payload_bytes())).sum();
         let superblock = Arc::clone(&held.superblock);
-        Some(Self { superblock, records, next: 0, bytes_total, bytes_left: bytes_total })
+        Some(Self { superblock, records, next: 0, bytes_total, bytes_left: bytes_total, is_short_of_space: false })
     }
 
-    /// The headers of moved records keep their blocks until the file is removed.
-    fn fits(&self, reader: &EngineReader<D>) -> bool {
-        let headers = self.records.len() as u64 * BLOCK_BYTES;
-        let batch = ROOM_BYTES_MIN.min(self.bytes_total);
-        reader.0.disk.space().map_or(true, |space| self.records.is_empty() || space.free >= headers + batch)
+    /// `None` if the disk has no room for it. The headers of moved records keep their blocks until the file is removed.
+    fn fitted(self, reader: &EngineReader<D>) -> Option<Self> {
+        let free = reader.0.disk.space().map_or(u64::MAX, |space| space.free);
+        let room = free.checked_sub(self.records.len() as u64 * BLOCK_BYTES)?;
+        let fits = self.records.iter().all(|entry| record_bytes(entry.location.payload_bytes()) - BLOCK_BYTES <= room);
+        fits.then_some(Self { is_short_of_space: room < BATCH_ROOM_BYTES.min(self.bytes_total), ..self })
     }
 
     #[must_use]
@@ -128,6 +131,7 @@ impl<D: Disk> Compaction<D> {
 
     /// The next records to write: at least one, and about `bytes_max`. Empty at the end.
     pub fn next(&mut self, reader: &EngineReader<D>, bytes_max: u64) -> MoveBatch {
+        let bytes_max = if self.is_short_of_space { 1 } else { bytes_max };
         let mut batch = MoveBatch::default();
         while let Some(entry) = self.records.get(self.next).copied()
             && batch.read_bytes < bytes_max.max(1)

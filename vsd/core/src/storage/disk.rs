@@ -5,7 +5,7 @@ use std::{fmt::Debug, io};
 
 use vs_core::{hash::Hash, id::DirId, limit::DISK_FULL_PERCENT};
 
-use super::format::{SUPERBLOCK_BYTES_MAX, Salt};
+use super::format::{BLOCK_BYTES, SUPERBLOCK_BYTES_MAX, Salt};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskSpace {
@@ -90,6 +90,18 @@ impl EngineConfig {
             full_percent: DISK_FULL_PERCENT,
             superblock_bytes_max: SUPERBLOCK_BYTES_MAX,
             reserve_bytes: RESERVE_BYTES,
+        }
+    }
+
+    /// Smaller superblocks and a smaller reserve for a small disk. Compaction takes only sealed superblocks, and has to
+    /// fit into the 5 % that chunks leave free.
+    #[must_use]
+    pub fn scaled_to(self, disk_bytes: u64) -> Self {
+        let share = |parts: u64, least: u64| (disk_bytes / parts).next_multiple_of(BLOCK_BYTES).max(least);
+        Self {
+            superblock_bytes_max: self.superblock_bytes_max.min(share(32, 4 << 20)),
+            reserve_bytes: self.reserve_bytes.min(share(128, 128 << 10)),
+            ..self
         }
     }
 

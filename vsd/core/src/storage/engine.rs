@@ -157,6 +157,31 @@ impl<D: Disk> Engine<D> {
         Ok(freed)
     }
 
+    /// Writes the records of one superblock again whose file was removed from outside: it can still be read while it is
+    /// open. Returns its number and whether all were saved. Those that were not count as damaged.
+    pub fn rescue_removed_file(&mut self) -> Option<(u32, bool)> {
+        let number = self.reader().removed_file()?;
+        let names = self.shared.disk.list().ok()?;
+        self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
+        if self.check_writable().is_ok() && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number) {
+            self.seal_tail();
+        }
+        let (reader, held) = (self.reader(), self.shared.state().files.entry(number)?.clone());
+        let is_saved = Compaction::of(&reader, &held).is_some_and(|mut compaction| {
+            while compaction.bytes_left() > 0 {
+                let batch = compaction.next(&reader, GROUP_BYTES_MAX as u64);
+                if self.write_group(&batch.moves).iter().any(Result::is_err) {
+                    return false;
+                }
+            }
+            self.retire(&compaction).is_ok()
+        });
+        if !is_saved {
+            self.shared.state_mut().files.stats_of(number).is_unlinked = true;
+        }
+        Some((number, is_saved))
+    }
+
     /// Writes changes of different chunks.
     fn write_independent(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
         let mut first: HashMap<OpIdentity, usize> = HashMap::new();
@@ -228,7 +253,7 @@ impl<D: Disk> Engine<D> {
     fn is_stored_durably(&self, put: &Put) -> bool {
         let key = &put.key();
         let is_suspect = self.shared.suspect_chunks().contains(key) && !injected!(SuspectForgotten);
-        if is_suspect || self.shared.damaged().contains(key) {
+        if is_suspect || self.reader().is_unlinked(key) || self.shared.damaged().contains(key) {
             return false;
         }
         let state = self.shared.state();

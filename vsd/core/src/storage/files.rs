@@ -25,6 +25,8 @@ pub(crate) struct SuperblockStats {
     pub(crate) sealed: bool,
     /// Nothing is written to it any more, but it has no footer.
     pub(crate) is_abandoned: bool,
+    /// Its file was removed while it was open, and its records could not be written again.
+    pub(crate) is_unlinked: bool,
     /// Some of it was unreadable at the last open, and may be readable at the next.
     pub(crate) has_unread_records: bool,
     /// Chunks that the index points to.
@@ -43,6 +45,7 @@ impl Default for SuperblockStats {
         Self {
             sealed: false,
             is_abandoned: false,
+            is_unlinked: false,
             has_unread_records: false,
             live_chunks: 0,
             live_bytes: 0,

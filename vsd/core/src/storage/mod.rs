@@ -40,7 +40,7 @@ pub use directories::{DirHealth, replica_state};
 pub use disk::{Disk, DiskSpace, EngineConfig};
 pub use engine::{Engine, GROUP_BYTES_MAX, RetireError};
 pub use files::SuperblockInfo;
-pub use format::{FORMAT_VERSION, SUPERBLOCK_BYTES_MAX};
+pub use format::{FORMAT_VERSION, RECORDS_START, SUPERBLOCK_BYTES_MAX};
 pub use fsck::{CheckOptions, CheckReport, SuperblockIssue, check, fix};
 pub use inspect::{
     FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind, RecordVersion,

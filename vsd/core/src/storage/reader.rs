@@ -17,7 +17,7 @@ use super::{
     chunk::ChunkKey,
     disk::{Disk, DiskSpace},
     files::{Superblock, SuperblockInfo, SuperblockSet},
-    format::{RECORD_HEADER_BYTES, RecordHeader, Salt, record_bytes},
+    format::{RECORD_HEADER_BYTES, RecordHeader, Salt, file_name, record_bytes},
     index::{Index, IndexEntry, PackedLocation},
     op::ReadOnlyReason,
     pool::BufferPool,
@@ -305,6 +305,10 @@ impl<D: Disk> EngineReader<D> {
     /// When the chunk is not stored here. When it is damaged, which is counted.
     pub fn check(&self, key: &ChunkKey) -> Result<u32, ChunkReadError> {
         let (place, superblock) = self.0.state().place(key).ok_or(ChunkReadError::NotFound)?;
+        if self.is_unlinked(key) {
+            self.0.record_damaged_read(*key);
+            return Err(ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() });
+        }
         // if that fails, the chunk is read from the page cache
         let _ = self.0.disk.drop_cache(&superblock.file, place.offset(), record_bytes(place.payload_bytes()));
         let bytes = self.get(key)?;
@@ -373,10 +377,30 @@ impl<D: Disk> EngineReader<D> {
         self.0.damaged().contains(key)
     }
 
-    /// Whether a readable chunk may be gone after the next open, because a delete of it failed.
+    /// Whether a readable chunk may be gone after the next open, because a delete of it failed or its file was
+    /// removed.
     #[must_use]
     pub fn is_suspect(&self, key: &ChunkKey) -> bool {
-        self.0.suspect_chunks().contains(key)
+        self.is_unlinked(key) || self.0.suspect_chunks().contains(key)
+    }
+
+    pub(super) fn is_unlinked(&self, key: &ChunkKey) -> bool {
+        let state = self.0.state();
+        let held = state.index.get(key).and_then(|entry| state.files.entry(entry.location.number()));
+        held.is_some_and(|held| held.stats.is_unlinked)
+    }
+
+    /// An open superblock whose file is no longer in the directory, for
+    /// [`Engine::rescue_removed_file`](super::engine::Engine::rescue_removed_file). Lists the directory.
+    #[must_use]
+    pub fn removed_file(&self) -> Option<u32> {
+        let state = self.0.state();
+        let open: Vec<_> =
+            state.files.iter().filter(|held| !held.stats.is_unlinked).map(|held| held.superblock.number).collect();
+        drop(state);
+        let names: HashSet<_> = self.0.disk.list().ok()?.into_iter().collect();
+        // the newest first: it may be the one that is written to
+        open.into_iter().rfind(|number| !names.contains(&file_name(*number)))
     }
 
     /// All superblocks, by number.

@@ -75,7 +75,7 @@ pub struct StoredGroup {
     pub data: Vec<ChunkRef>,
     /// Empty for a replicated chunk.
     pub parity: Vec<ChunkRef>,
-    pub displaced: Vec<MisplacedReplica>,
+    pub misplaced: Vec<MisplacedReplica>,
 }
 
 /// A segment that is not completely stored on a quorum.
@@ -172,9 +172,9 @@ impl TrackBuilder {
         }
         let mut sealed = Vec::new();
         while let Some(Some(_)) = self.groups.front() {
-            let StoredGroup { data, parity, displaced } = self.groups.pop_front().flatten().unwrap_or_default();
+            let StoredGroup { data, parity, misplaced } = self.groups.pop_front().flatten().unwrap_or_default();
             self.stored.extend(data);
-            self.part.misplaced.extend(displaced);
+            self.part.misplaced.extend(misplaced);
             if !parity.is_empty() {
                 self.track.parity_bytes += parity.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
                 self.part.parity.push(StripeParity { stripe: self.first_group, chunks: parity });
@@ -277,13 +277,13 @@ mod tests {
         let data: Vec<_> = group.data.iter().map(|chunk| named(chunk)).collect();
         let parity = if scheme.is_erasure_coded() { parity_of(group) } else { Vec::new() };
         let copies = if scheme.is_erasure_coded() { 1 } else { SLOT_NODES_MAX };
-        let displaced = |chunk: &ChunkRef| MisplacedReplica {
+        let misplaced = |chunk: &ChunkRef| MisplacedReplica {
             chunk: chunk.hash,
             location: NodeId(u64::MAX),
             handoff: Some(NodeId(u64::MAX)),
         };
-        let displaced = data.iter().chain(&parity).flat_map(|chunk| vec![displaced(chunk); copies]).collect();
-        StoredGroup { data, parity, displaced }
+        let misplaced = data.iter().chain(&parity).flat_map(|chunk| vec![misplaced(chunk); copies]).collect();
+        StoredGroup { data, parity, misplaced }
     }
 
     proptest! {
@@ -339,7 +339,7 @@ mod tests {
                 prop_assert_eq!((part.index, part.first_segment as usize), (no, got.len()));
                 prop_assert_eq!(named.first_segment, part.first_segment);
                 prop_assert_eq!(named.segments as usize, part.segments.len());
-                let mut displaced = Vec::new();
+                let mut misplaced = Vec::new();
                 for group in part.groups(AssetId(1), scheme) {
                     let from = &done[stripes];
                     prop_assert_eq!(from.part, part.index, "a group is named by the part it was given out for");
@@ -348,12 +348,12 @@ mod tests {
                     prop_assert_eq!((data, parity), (&as_written.data[..], &as_written.parity[..]));
                     prop_assert_eq!(from.no, stripes as u64);
                     parity_bytes += parity.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
-                    displaced.extend(as_written.displaced);
+                    misplaced.extend(as_written.misplaced);
                     stripes += 1;
                 }
                 let numbers = stripes - part.parity.len()..;
                 prop_assert!(part.parity.iter().zip(numbers).all(|(parity, no)| parity.stripe == no as u64));
-                prop_assert_eq!(&part.misplaced, &displaced);
+                prop_assert_eq!(&part.misplaced, &misplaced);
                 got.extend(part.segments);
             }
             prop_assert_eq!((stripes, track.parity_bytes), (done.len(), parity_bytes));

@@ -258,9 +258,9 @@ impl<W: UploadHost> TrackWriter<'_, W> {
         };
         let stored = once.write_once(part, group.key, async || self.store(&group, &members).await).await;
         drop(memory);
-        let written = stored.map(|displaced| {
+        let written = stored.map(|misplaced| {
             let parity = group.members.split_off(group.data_count);
-            StoredGroup { data: group.members, parity, displaced }
+            StoredGroup { data: group.members, parity, misplaced }
         });
         (no, chunks, written)
     }

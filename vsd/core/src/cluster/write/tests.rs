@@ -235,7 +235,7 @@ proptest! {
         let (nodes, desired_states): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
         let mut sim = WriteSimulation::new(group, nodes, &desired_states);
         match sim.run()? {
-            WriteStep::Stored { displaced } => sim.check_stored(&displaced)?,
+            WriteStep::Stored { misplaced } => sim.check_stored(&misplaced)?,
             WriteStep::Failed(error) => sim.check_failed(&error)?,
             WriteStep::Wait { .. } => prop_assert!(false, "it had ended"),
         }
@@ -248,7 +248,7 @@ proptest! {
             |latency: Duration| Node { latency, answer: Some(PutOutcome::Durable), state, later: (latency, state) };
         let desired_states = vec![DesiredState::In; latency.len()];
         let mut sim = WriteSimulation::new(group, latency.into_iter().map(good).collect(), &desired_states);
-        prop_assert_eq!(sim.run()?, WriteStep::Stored { displaced: vec![] });
+        prop_assert_eq!(sim.run()?, WriteStep::Stored { misplaced: vec![] });
         prop_assert_eq!(sim.puts.len(), sim.write.group().width);
     }
 }
@@ -290,8 +290,8 @@ fn late_answer_replaces_the_handoff() {
     let WriteStep::Wait { puts, .. } = write.next(until, up) else { panic!("no handoff") };
     assert_eq!((puts.len(), puts[0].member), (1, 4));
     write.on_answer(NodeId(5), PutOutcome::Durable, until);
-    let displaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(handoff) }];
-    assert_eq!(write.next(until, up), WriteStep::Stored { displaced });
+    let misplaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(handoff) }];
+    assert_eq!(write.next(until, up), WriteStep::Stored { misplaced });
 }
 
 #[test]
@@ -331,8 +331,8 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
                 nodes.iter().for_each(|node| write.on_answer(*node, PutOutcome::Durable, Duration::ZERO));
                 asked.extend(nodes);
             }
-            WriteStep::Stored { displaced } => {
-                let handoffs: BTreeSet<_> = displaced.iter().filter_map(|row| row.handoff).collect();
+            WriteStep::Stored { misplaced } => {
+                let handoffs: BTreeSet<_> = misplaced.iter().filter_map(|row| row.handoff).collect();
                 assert_eq!(handoffs, [NodeId(4), NodeId(5)].into());
                 break;
             }

@@ -125,6 +125,7 @@ impl ApplyContext<'_, '_> {
             revision: 1,
             trashed: None,
             views: 0,
+            listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
         };
         videos::put(self.txn, &video)?;
         self.event(EventKind::VideoListed { video: video.id, asset })?;

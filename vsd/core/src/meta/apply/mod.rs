@@ -14,7 +14,9 @@ pub(crate) mod nodes;
 pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
+pub(crate) mod rejoin;
 pub(crate) mod step;
+pub(crate) mod upgrade;
 pub(crate) mod uploads;
 pub(crate) mod versions;
 pub(crate) mod videos;
@@ -33,6 +35,7 @@ use step::{ApplyContext, ApplyError, ApplyResult, reject};
 
 pub use housekeep::{has_pending_expiry, is_housekeeping_due};
 pub use jobs::MIGRATION_HOLD_MS;
+pub use upgrade::{blocked_by_old_node, next_upgrade_step};
 
 /// Applies one entry.
 ///
@@ -90,6 +93,8 @@ impl ApplyContext<'_, '_> {
             Command::NodeRemove { node, layout, lost, job } => self.node_remove(*node, layout.as_ref(), *lost, *job),
             Command::LayoutSet { layout } => self.layout_set(layout),
             Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
+            Command::NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
+            Command::Upgrade { version } => self.upgrade(*version),
             Command::Mark => Ok(Response::Marked { index: self.index }),
             Command::ClientOpen { client } => self.client_open(*client),
             Command::ClientClose { client } => self.client_close(*client),

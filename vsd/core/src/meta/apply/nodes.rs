@@ -102,6 +102,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn register(&mut self, spec: &NodeSpec, key: Option<Uuid>) -> Result<NodeRecord, ApplyError> {
+        self.check_build(spec)?;
         let reused = match injected!(NodeIdReused) {
             true => nodes::all(self.txn)?.into_iter().find(|node| node.removed),
             false => None,

@@ -1,9 +1,8 @@
 //! The identity of the cluster, and the asset ids that its earlier incarnations may have allocated in lost entries.
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::{ClusterId, Epoch};
+use vs_core::id::{ClusterId, Epoch, INCARNATION_BIT};
 
-use super::counters::INCARNATION_BIT;
 use crate::meta::family::TableDef;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

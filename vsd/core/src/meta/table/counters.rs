@@ -2,6 +2,8 @@
 //!
 //! A later incarnation of the cluster sets their high bits, so that ids of lost log entries stay unused.
 
+use vs_core::id::INCARNATION_BIT;
+
 use crate::meta::{
     family::{TableDef, load},
     tables::{KvStore, TableError, Txn},
@@ -23,8 +25,6 @@ pub(crate) enum Counter {
 }
 
 const FIRST: u64 = 1;
-/// The lowest bit of the incarnation in an id.
-pub(crate) const INCARNATION_BIT: u32 = 48;
 
 pub(crate) struct Counters;
 

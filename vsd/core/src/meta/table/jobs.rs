@@ -8,7 +8,7 @@ use std::{borrow::Cow, fmt};
 use serde::{Deserialize, Serialize};
 use vs_core::id::{AssetId, JobId, NodeId};
 
-use super::rejection::text_or_name;
+use super::coded::stored_as_text;
 use crate::meta::family::TableDef;
 
 /// Most jobs that have not ended.
@@ -57,7 +57,7 @@ impl JobState {
 
 /// A line in the log of a job. Those of commands of operators are stored as codes, those of the leader as text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[serde(remote = "Self", rename_all = "snake_case")]
 pub enum JobNote {
     Paused,
     Resumed,
@@ -72,10 +72,12 @@ pub enum JobNote {
     NodeGivenUp {
         node: NodeId,
     },
-    /// Also the name of a line that only a newer build knows.
-    #[serde(untagged, deserialize_with = "text_or_name")]
+    /// Also a code that only a newer build knows.
+    #[serde(skip)]
     Text(String),
 }
+
+stored_as_text!(JobNote);
 
 impl fmt::Display for JobNote {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{id::NodeId, layout::DesiredState, limit::DEFAULT_WEIGHT_MILLI};
 
+use super::upgrade::{BASE_COMMAND_VERSION, COMMAND_VERSION};
 use crate::meta::{
     family::{TableDef, page},
     tables::{KvStore, TableError},
@@ -61,8 +62,32 @@ pub struct NodeSpec {
     /// Failure domain.
     pub zone: String,
     pub roles: BTreeSet<Role>,
-    /// Release it runs.
+    /// Its release and its command version, as in `0.1.0+commands.4`. They share a field because older builds store it
+    /// unchanged, and would drop a new one.
     pub version: String,
+}
+
+const COMMANDS_SEPARATOR: &str = "+commands.";
+
+impl NodeSpec {
+    /// The `version` of this build.
+    #[must_use]
+    pub fn own_version() -> String {
+        format!("{}{COMMANDS_SEPARATOR}{COMMAND_VERSION}", env!("CARGO_PKG_VERSION"))
+    }
+
+    /// The release that the node runs.
+    #[must_use]
+    pub fn release(&self) -> &str {
+        self.version.split_once(COMMANDS_SEPARATOR).map_or(&self.version, |(release, _)| release)
+    }
+
+    /// The newest commands that the node applies.
+    #[must_use]
+    pub fn command_version(&self) -> u32 {
+        let announced = self.version.split_once(COMMANDS_SEPARATOR).and_then(|(_, number)| number.parse().ok());
+        announced.unwrap_or(BASE_COMMAND_VERSION)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,6 +123,9 @@ pub struct NodeRecord {
     /// Removed while it may have held needed chunks.
     #[serde(default)]
     pub lost: bool,
+    /// Its ids before it rejoined: it has their chunks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub previous_ids: Vec<NodeId>,
 }
 
 fn default_desired_state() -> DesiredState {
@@ -119,6 +147,7 @@ impl NodeRecord {
             desired_state: DesiredState::In,
             removed: false,
             lost: false,
+            previous_ids: Vec::new(),
         }
     }
 

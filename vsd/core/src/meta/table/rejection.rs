@@ -2,9 +2,9 @@
 //!
 //! Rejections are stored with client sessions and ended uploads. Replicas that apply one log have to store the same, so
 //! no sentence is stored: its wording may change between two builds. What earlier builds stored as text reads back as
-//! [`Reason::Text`], and so does the name of a reason that only a newer build knows.
+//! [`Reason::Text`], and so does a reason that only a newer build knows.
 
-use std::{collections::BTreeMap, fmt};
+use std::fmt;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use vs_core::{
@@ -14,17 +14,17 @@ use vs_core::{
     layout::Scheme,
 };
 
-use super::{clock::LeaderTerm, settings::SettingName};
+use super::{clock::LeaderTerm, coded::stored_as_text, settings::SettingName};
 
 macro_rules! reasons {
     ($($name:ident $({ $($field:ident: $type:ty),* })? = $code:ident, $text:literal;)*) => {
         /// Stored by its name in snake case, with its parameters by theirs: neither changes, the wording may.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-        #[serde(rename_all = "snake_case")]
+        #[serde(remote = "Self", rename_all = "snake_case")]
         pub enum Reason {
             $($name $({ $($field: $type),* })?,)*
-            /// What a command says, what an earlier build stored, or the name of what a newer one stored.
-            #[serde(untagged, deserialize_with = "text_or_name")]
+            /// What a command says, what an earlier build stored, or a code of a newer one.
+            #[serde(skip)]
             Text(String),
         }
 
@@ -84,6 +84,11 @@ reasons! {
     // nodes and their data directories
     NoNode { node: NodeId } = NotFound, "no node {node}";
     NodeRemoved { node: NodeId } = Conflict, "{node} was removed";
+    NodeReplaced { node: NodeId, by: NodeId } = Conflict, "{node} has already rejoined as {by}";
+    BuildTooOld { has: u32, needed: u32 } = NotSupported,
+        "the node's vsd has command version {has}, and the cluster needs {needed}: upgrade it";
+    NotUpgraded { node: NodeId, needed: u32 } = NotSupported,
+        "this needs command version {needed} on all nodes, and {node} runs an older vsd";
     NodeLimit { limit: usize } = Conflict, "{limit} nodes are registered, which is the limit";
     NodeNotInIncarnation { node: NodeId, incarnation: u64 } = NotFound,
         "incarnation {incarnation} of the cluster does not know {node}";
@@ -198,6 +203,8 @@ reasons! {
         "{handoff} cannot be the handoff node for {node}: it already holds another chunk of the same group";
 }
 
+stored_as_text!(Reason);
+
 impl Reason {
     /// What led to it, and a literal command that helps.
     fn details(&self) -> Option<(String, String)> {
@@ -208,6 +215,7 @@ impl Reason {
             Self::LastStorageNode { other: None, .. } => ("no other node stores chunks".to_owned(), add()),
             Self::LastMetadataNode { other: Some(other), .. } => (format!("{other} is being removed"), undrain(other)),
             Self::LastMetadataNode { other: None, .. } => ("no other node has the metadata role".to_owned(), add()),
+            Self::NotUpgraded { .. } => ("upgrade that node, or remove it".to_owned(), "vsctl status".to_owned()),
             Self::JobIsRepair { job } => (
                 "the next scan would start it again: pause it instead".to_owned(),
                 format!("vsctl job pause {}", job.0),
@@ -279,6 +287,13 @@ impl Rejection {
     pub fn new(code: ErrorCode, reason: Reason) -> Self {
         Self { code, reason, why: Vec::new(), hint: None }
     }
+
+    /// The same as sentences, for a node that may not know the code.
+    #[must_use]
+    pub fn into_text(self) -> Self {
+        let Failure { code, what, why, hint } = self.into();
+        Self { code, reason: Reason::Text(what), why, hint }
+    }
 }
 
 impl From<Reason> for Rejection {
@@ -305,20 +320,6 @@ fn code_name<S: Serializer>(code: &ErrorCode, serializer: S) -> Result<S::Ok, S:
 fn parse_code<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ErrorCode, D::Error> {
     let name = String::deserialize(deserializer)?;
     name.parse().map_err(|()| de::Error::custom(format!("`{name}` is not an error code")))
-}
-
-/// A text as it was stored, or the name of a variant that this build does not know.
-pub(super) fn text_or_name<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged)]
-    enum Stored {
-        Text(String),
-        Variant(BTreeMap<String, de::IgnoredAny>),
-    }
-    match Stored::deserialize(deserializer)? {
-        Stored::Text(text) => Ok(text),
-        Stored::Variant(named) => named.into_keys().next().ok_or_else(|| de::Error::custom("a variant without a name")),
-    }
 }
 
 #[cfg(test)]
@@ -371,11 +372,10 @@ mod tests {
     }
 
     #[test]
-    fn unknown_reasons_decode_to_their_names() {
-        for what in [&b"\xa6future"[..], b"\x81\xa6future\x81\xa4node\x02", b"\x81\xa6future\xc0"] {
-            let stored = [b"\x01\x82\xa4code\xa8VS-E0703\xa4what", what].concat();
-            let rejection = decode(&stored);
-            assert_eq!(rejection, Ok(Rejection::new(ErrorCode::Busy, Reason::Text("future".to_owned()))));
+    fn codes_are_strings_and_unknown_ones_stay_as_they_are() {
+        assert_eq!(decode(&encode(&Reason::NoNode { node: NodeId(2) })), Ok(r#"{"no_node":{"node":2}}"#.to_owned()));
+        for what in [r#""future""#, r#"{"future":{"node":2}}"#, r#""session_closed" and more"#] {
+            assert_eq!(decode(&encode(&what)), Ok(Reason::Text(what.to_owned())));
         }
     }
 

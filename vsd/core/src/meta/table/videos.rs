@@ -1,14 +1,14 @@
-//! Listed videos, with indexes by exact title and by asset.
+//! Listed videos, with indexes by exact title, by asset and by age.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{AssetId, VideoId},
+    id::{AssetId, InvalidId, VideoId},
 };
 
-use super::clock::ClusterTime;
+use super::{clock::ClusterTime, upgrade::Upgrade};
 use crate::meta::{
     family::{TableDef, key, load, page},
     tables::{KvStore, TableError, Txn},
@@ -41,6 +41,53 @@ pub struct VideoRecord {
     /// Views do not change the revision.
     #[serde(default)]
     pub views: u64,
+    /// Index of the log entry that listed it; none before command version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed_index: Option<u64>,
+}
+
+impl VideoRecord {
+    #[must_use]
+    pub fn position(&self) -> ListPosition {
+        ListPosition { index: self.listed_index.unwrap_or(0), created_ms: self.created_ms, id: self.id }
+    }
+
+    /// Whether its file had this name, with or without the extension.
+    pub(crate) fn has_file_name(&self, name: &str) -> bool {
+        let stem = self.file_name.rsplit_once('.').map(|(stem, _)| stem);
+        !name.is_empty() && (self.file_name == name || stem == Some(name))
+    }
+}
+
+/// Where a video stands among all by age: in log order, or by wall time if it has no index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ListPosition {
+    index: u64,
+    created_ms: u64,
+    id: VideoId,
+}
+
+impl ListPosition {
+    /// Inverted, so that the newest sorts first.
+    pub(crate) fn key(self) -> (u64, u64, VideoId) {
+        (!self.index, !self.created_ms, self.id)
+    }
+}
+
+impl fmt::Display for ListPosition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}.{}", self.index, self.created_ms, self.id)
+    }
+}
+
+impl FromStr for ListPosition {
+    type Err = InvalidId;
+
+    fn from_str(text: &str) -> Result<Self, InvalidId> {
+        let [index, created_ms, id] = text.split('.').collect::<Vec<_>>()[..] else { return Err(InvalidId) };
+        let number = |text: &str| text.parse().map_err(|_| InvalidId);
+        Ok(Self { index: number(index)?, created_ms: number(created_ms)?, id: id.parse()? })
+    }
 }
 
 pub(crate) struct Videos;
@@ -68,6 +115,19 @@ impl TableDef for ByAsset {
     type Value = ();
 }
 
+pub(crate) struct ByAge;
+
+impl TableDef for ByAge {
+    const TAG: u8 = 0x13;
+    /// [`ListPosition::key`].
+    type Id = (u64, u64, VideoId);
+    type Value = ();
+}
+
+fn updates_age_index(txn: &Txn<'_>) -> Result<bool, TableError> {
+    Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().updates_age_index())
+}
+
 fn title_hash(title: &str) -> Hash {
     Hash::of(title.as_bytes())
 }
@@ -78,6 +138,9 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
     txn.put::<Videos>(&video.id, video);
     txn.put::<ByTitle>(&(title_hash(&video.title), video.id), &());
     txn.put::<ByAsset>(&(video.asset, video.id), &());
+    if updates_age_index(txn)? {
+        txn.put::<ByAge>(&video.position().key(), &());
+    }
     Ok(())
 }
 
@@ -86,6 +149,9 @@ pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
         txn.delete::<Videos>(&id);
         txn.delete::<ByTitle>(&(title_hash(&old.title), id));
         txn.delete::<ByAsset>(&(old.asset, id));
+        if updates_age_index(txn)? {
+            txn.delete::<ByAge>(&old.position().key());
+        }
     }
     Ok(())
 }
@@ -98,6 +164,15 @@ pub(crate) fn with_title(tables: &dyn KvStore, title: &str, limit: usize) -> Res
 pub(crate) fn of_asset(tables: &dyn KvStore, asset: AssetId, limit: usize) -> Result<Vec<VideoRecord>, TableError> {
     let found = page::<ByAsset>(tables, &key::<ByAsset>(&asset), None, limit)?;
     records(tables, found.into_iter().map(|((_, video), ())| video))
+}
+
+pub(crate) fn newest_first(
+    tables: &dyn KvStore,
+    after: Option<ListPosition>,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
+    let found = page::<ByAge>(tables, &[ByAge::TAG], after.map(ListPosition::key).as_ref(), limit)?;
+    records(tables, found.into_iter().map(|((.., video), ())| video))
 }
 
 fn records(tables: &dyn KvStore, ids: impl Iterator<Item = VideoId>) -> Result<Vec<VideoRecord>, TableError> {
@@ -113,6 +188,7 @@ mod tests {
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
+            listed_index: None,
             id: VideoId::from_random(id),
             asset: AssetId(asset),
             tags: BTreeMap::from([("key".to_owned(), title.clone())]),

@@ -118,7 +118,7 @@ fn every_epoch_that_an_asset_needs_is_kept(tables: &MemKvStore, assets: &BTreeMa
     let oldest = used.first().copied().unwrap_or(current);
     let mut expected = oldest;
     for (&epoch, layout) in layouts.range(oldest..) {
-        let begins_incarnation = epoch != oldest && epoch.0.is_multiple_of(1 << counters::INCARNATION_BIT);
+        let begins_incarnation = epoch != oldest && epoch.0.is_multiple_of(1 << vs_core::id::INCARNATION_BIT);
         assert!(epoch == expected || begins_incarnation, "{expected} is needed and was removed");
         expected = epoch.next();
         assert_eq!((layout.epoch, layout.check(), layout.slots().len()), (epoch, Ok(()), SLOTS));

@@ -99,7 +99,7 @@ fn a_part_is_written_once() {
     assert_eq!(code(&meta.run(put(asset, Ballot(1), &part("v0", 0, 2)))), Some(ErrorCode::Conflict));
     let garbage = Command::PartPut { asset, version: Version(1), ballot: Ballot(1), part: vec![1, 2, 3] };
     assert_eq!(code(&meta.run(garbage)), Some(ErrorCode::Invalid));
-    assert_eq!(meta.view().misplaced_replicas(asset, None, 9).map(|displaced| displaced.len()), Ok(1));
+    assert_eq!(meta.view().misplaced_replicas(asset, None, 9).map(|misplaced| misplaced.len()), Ok(1));
     meta.run(Command::UploadAbort { upload: upload_id(1) });
     assert_eq!(code(&meta.run(put(asset, Ballot(1), &part("v0", 1, 1)))), Some(ErrorCode::Conflict));
 }

@@ -1,0 +1,62 @@
+//! Raises the command version of the cluster, and keeps commands out of the log that a node cannot apply.
+
+use vs_core::limit::PAGE_ITEMS_MAX;
+
+use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
+use crate::meta::{
+    command::Command,
+    table::{
+        nodes::{self, NodeSpec},
+        rejection::{Reason, Rejection},
+        response::Response,
+        upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
+        videos::ByAge,
+    },
+    tables::{KvStore, TableError},
+    view::View,
+};
+
+/// Why a command must not be proposed yet: a node that cannot decode an entry stops following the log.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn blocked_by_old_node(tables: &dyn KvStore, command: &Command) -> Result<Option<Rejection>, TableError> {
+    let needed = command.version();
+
+    let older = nodes::all(tables)?.into_iter().find(|node| !node.removed && node.spec.command_version() < needed);
+    Ok(older.map(|node| Reason::NotUpgraded { node: node.id, needed }.into()))
+}
+
+/// The next step towards this build's version, if one is left and all nodes can apply it.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn next_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
+    let (record, step) = (View::new(tables).upgrade()?, Command::Upgrade { version: COMMAND_VERSION });
+    let is_done = record.version >= COMMAND_VERSION && record.has_age_index();
+    Ok((!is_done && blocked_by_old_node(tables, &step)?.is_none()).then_some(step))
+}
+
+impl ApplyContext<'_, '_> {
+    pub(crate) fn upgrade(&mut self, version: u32) -> ApplyResult {
+        // an older node may have joined since this was proposed
+        if let Some(rejection) = blocked_by_old_node(self.txn, &Command::Upgrade { version })? {
+            return Err(ApplyError::Rejected(rejection));
+        }
+        let before = self.view().upgrade()?;
+        let mut record = UpgradeRecord { version: version.max(before.version), indexed_until: None };
+        if record.updates_age_index() && !before.has_age_index() {
+            let page = self.view().videos(before.indexed_until, PAGE_ITEMS_MAX)?;
+            page.iter().for_each(|video| self.txn.put::<ByAge>(&video.position().key(), &()));
+            record.indexed_until = page.get(PAGE_ITEMS_MAX as usize - 1).map(|last| last.id);
+        }
+        self.txn.put::<Upgrade>(&(), &record);
+        Ok(Response::Done)
+    }
+
+    /// Rejects a node that cannot apply what the log may hold.
+    pub(crate) fn check_build(&self, spec: &NodeSpec) -> Result<(), ApplyError> {
+        let (has, needed) = (spec.command_version(), self.view().upgrade()?.version);
+        if has < needed { reject(Reason::BuildTooOld { has, needed }) } else { Ok(()) }
+    }
+}
