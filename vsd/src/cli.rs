@@ -3,23 +3,25 @@
 use std::{net::SocketAddr, path::PathBuf, process::ExitCode};
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use vs_client::cli::{ColorWhen, exit_code, flags::version, parse, print_failure};
+use vs_client::cli::{ColorWhen, flags::version, parse, print_failure};
 use vs_core::error::{Exit, Failure};
 
 use crate::{
-    commands::{fsck, inspect, recover, serve, snapshot},
+    commands::{
+        config_flags::{ConfigFlags, host_port},
+        fsck, init, inspect, recover, serve, snapshot,
+    },
     config::{Config, ConfigSources, environment},
-    system::print,
+    join::first_start::StartMode,
+    system::{exit_now, print},
     testing::dev,
 };
 
 /// The V-Stack daemon: keeps and serves a video library.
 #[derive(Debug, Parser)]
 #[command(name = "vsd", version = version(), max_term_width = 80, arg_required_else_help = true)]
-#[command(
-    after_help = "Examples:\n  vsd dev                                  a throwaway cluster to try things out\n  \
-                        vsd serve --bootstrap --data-dir /srv/v  the first node of a real one"
-)]
+#[command(after_help = "Examples:\n  vsd dev                  a throwaway library to try things out\n  \
+                  vsd init && vsd serve    a library to keep")]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -27,8 +29,12 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Prepare a new node, once: the first of a library, or one that joins.
+    #[command(after_help = "Examples:\n  vsd init --data-dir /srv/v\n  \
+                            vsd init --config /etc/vsd.toml --user vsd --join 10.0.0.11:7400")]
+    Init(init::InitArgs),
     /// Run a node.
-    #[command(after_help = "Examples:\n  vsd serve --bootstrap --data-dir /srv/v\n  \
+    #[command(after_help = "Examples:\n  vsd serve --data-dir /srv/v\n  \
                             vsd serve --join 10.0.0.11:7400 --data-dir /srv/v\n  \
                             vsd serve --config /etc/vsd.toml --set log.format=json")]
     Serve(ServeArgs),
@@ -56,6 +62,11 @@ enum Command {
                       vsd snapshot load /backup/v.snapshot --data-dir /srv/new"
     )]
     Snapshot(snapshot::SnapshotCommand),
+    /// Take a stopped node back that was removed or has lost its metadata.
+    #[command(after_help = "It gets a new id and keeps its chunks.\n\n\
+                            Examples:\n  vsd rejoin --config /etc/vsd.toml\n  \
+                            vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
+    Rejoin(init::RejoinArgs),
     /// Recover from one node after most voters were lost for good.
     #[command(after_help = "Changes that only the lost nodes had are lost. Start nodes that come back with\n\
                             `vsd serve --join ADDR`: they keep their chunks.\n\n\
@@ -66,36 +77,17 @@ enum Command {
 
 #[derive(Debug, Args)]
 struct ServeArgs {
-    /// Configuration file
-    #[arg(long, value_name = "FILE", env = "VSD_CONFIG")]
-    config: Option<PathBuf>,
-    /// Roles of this node: metadata, storage, uploader
-    #[arg(long = "role", value_name = "LIST", value_delimiter = ',')]
-    roles: Vec<String>,
-    /// Where metadata and chunks are stored
-    #[arg(long, value_name = "DIR")]
-    data_dir: Option<PathBuf>,
-    /// Address and port to listen on
-    #[arg(long, value_name = "ADDR")]
-    listen: Option<SocketAddr>,
-    /// Address that other nodes use for this one
-    #[arg(long, value_name = "ADDR")]
-    advertise: Option<String>,
-    /// Failure domain
-    #[arg(long, value_name = "Z")]
-    zone: Option<String>,
-    /// Begin a new cluster in an empty data directory
+    #[command(flatten)]
+    flags: ConfigFlags,
+    /// Begin a library in an empty data directory, as `vsd init` does
     #[arg(long)]
     bootstrap: bool,
+    /// Begin it although another library was in that directory
+    #[arg(long, requires = "bootstrap")]
+    new: bool,
     /// Join the cluster of these nodes with an empty data directory
     #[arg(long, value_name = "ADDR", value_delimiter = ',', conflicts_with = "bootstrap", value_parser = host_port)]
     join: Vec<String>,
-    /// Allow other addresses than loopback, without encryption
-    #[arg(long)]
-    insecure: bool,
-    /// Set any other key of the configuration
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = key_value)]
-    set: Vec<(String, String)>,
     /// Accept faults from labs; the address of the `vsd dev` that started this node
     #[arg(long, value_name = "ADDR", hide = true)]
     dev_faults: Option<SocketAddr>,
@@ -104,43 +96,20 @@ struct ServeArgs {
 #[derive(Debug, Args)]
 struct CheckArgs {
     /// Configuration file
+    #[arg(env = "VSD_CONFIG")]
     file: Option<PathBuf>,
     /// Print every key with its value
     #[arg(long)]
     print_effective: bool,
 }
 
-fn host_port(text: &str) -> Result<String, String> {
-    match text.rsplit_once(':') {
-        Some((host, port)) if !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0) => Ok(text.to_owned()),
-        _ => Err("write it as HOST:PORT".to_owned()),
-    }
-}
-
-fn key_value(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write it as KEY=VALUE")?;
-    Ok((key.to_owned(), value.to_owned()))
-}
-
 impl ServeArgs {
-    fn start_mode(&self) -> serve::StartMode {
+    fn start_mode(&self) -> StartMode {
         match () {
-            () if self.bootstrap => serve::StartMode::Bootstrap,
-            () if !self.join.is_empty() => serve::StartMode::Join(self.join.clone()),
-            () => serve::StartMode::Existing,
+            () if self.bootstrap => StartMode::Bootstrap { is_old_given_up: self.new },
+            () if !self.join.is_empty() => StartMode::Join(self.join.clone()),
+            () => StartMode::Existing,
         }
-    }
-
-    fn sources(&self) -> ConfigSources {
-        let mut overrides = self.set.clone();
-        let mut flag = |key: &str, value: Option<String>| overrides.extend(value.map(|value| (key.to_owned(), value)));
-        flag("node.roles", (!self.roles.is_empty()).then(|| self.roles.join(",")));
-        flag("node.data_dir", self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned()));
-        flag("node.listen", self.listen.map(|addr| addr.to_string()));
-        flag("node.advertise", self.advertise.clone());
-        flag("node.zone", self.zone.clone());
-        flag("node.insecure", self.insecure.then(|| "true".to_owned()));
-        ConfigSources { file: self.config.clone(), environment: environment(), overrides }
     }
 }
 
@@ -163,8 +132,10 @@ pub fn main() -> ExitCode {
     };
     let ended = match cli.command {
         Command::Serve(args) => {
-            Config::load(&args.sources()).and_then(|config| serve::main(&config, &args.start_mode(), args.dev_faults))
+            args.flags.load().and_then(|config| serve::main(&config, &args.start_mode(), args.dev_faults))
         }
+        Command::Init(args) => init::init(&args).map(|()| Exit::Ok),
+        Command::Rejoin(args) => init::rejoin(&args).map(|()| Exit::Ok),
         Command::Dev(args) => dev::main(&args),
         Command::CheckConfig(args) => check_config(&args).map(|()| Exit::Ok),
         Command::Fsck(args) => fsck::main(&args),
@@ -172,13 +143,10 @@ pub fn main() -> ExitCode {
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),
         Command::Recover(args) => recover::main(&args).map(|()| Exit::Ok),
     };
-    match ended {
-        Ok(exit) => exit_code(exit),
-        Err(failure) => {
-            print_failure(&failure, ColorWhen::Auto);
-            exit_code(failure.code.exit_status())
-        }
-    }
+    exit_now(ended.unwrap_or_else(|failure| {
+        print_failure(&failure, ColorWhen::Auto);
+        failure.code.exit_status()
+    }))
 }
 
 fn check_config(args: &CheckArgs) -> Result<(), Failure> {

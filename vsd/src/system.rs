@@ -6,12 +6,14 @@ use std::{
         linux::net::SocketAddrExt,
         unix::net::{SocketAddr, UnixDatagram},
     },
+    path::Path,
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 
 use nix::sys::{
     resource::{Resource, getrlimit, setrlimit},
     signal::Signal,
+    statvfs::statvfs,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 
@@ -27,6 +29,27 @@ pub(crate) fn sd_notify(state: &str) {
     if let Err(error) = sent {
         tracing::warn!(%error, "cannot notify systemd of {state}");
     }
+}
+
+/// Keeps systemd from ending a start that takes long: a node may wait for its cluster, or scan large disks.
+pub(crate) async fn extend_start_timeout() {
+    const INTERVAL: Duration = Duration::from_secs(5);
+    const EXTENSION: Duration = Duration::from_secs(90);
+    loop {
+        sd_notify(&format!("EXTEND_TIMEOUT_USEC={}", EXTENSION.as_micros()));
+        tokio::time::sleep(INTERVAL).await;
+    }
+}
+
+/// Ends the process without the destructors of C++: RocksDB aborts if they run while another thread closes a database.
+pub(crate) fn exit_now(exit: Exit) -> ! {
+    let _ = std::io::stdout().flush();
+    signal_hook::low_level::exit((exit as u8).into())
+}
+
+/// Free bytes of the file system of a path, if it tells them.
+pub(crate) fn free_bytes(path: &Path) -> Option<u64> {
+    statvfs(path).ok().map(|stat| stat.blocks_available() * stat.fragment_size())
 }
 
 /// Writes data. A pipe that was closed early is not an error.

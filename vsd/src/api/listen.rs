@@ -37,6 +37,8 @@ const FRAME_BYTES: u32 = 256 << 10;
 const KEEPALIVE: Duration = Duration::from_secs(10);
 /// How long a client may take to send the head of a request.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
+// it also closes idle connections: clients have to drop theirs first, or a request may meet the close
+const _: () = assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
 /// How long calls in flight may take to end once the daemon stops.
 const DRAIN: Duration = Duration::from_secs(5);
 

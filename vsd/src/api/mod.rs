@@ -5,6 +5,7 @@ pub(crate) mod chunks;
 pub(crate) mod jobs;
 pub(crate) mod layout;
 pub(crate) mod listen;
+mod loss;
 pub(crate) mod nodes;
 pub(crate) mod redundancy;
 pub(crate) mod services;
@@ -12,10 +13,16 @@ pub(crate) mod status;
 pub(crate) mod videos;
 pub(crate) mod views;
 
-use tonic::service::Routes;
-use vs_core::error::{ErrorCode, Failure};
+use tonic::{
+    Request, Status,
+    service::{InterceptorLayer, Routes},
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::ClusterId,
+};
 use vs_wire::{
-    FILE_DESCRIPTOR_SET, MESSAGE_BYTES_MAX,
+    CLUSTER_KEY, FILE_DESCRIPTOR_SET, MESSAGE_BYTES_MAX, status_from_failure,
     v1::{
         admin_server::AdminServer,
         cluster_server::ClusterServer,
@@ -29,7 +36,12 @@ use crate::upload::{service::UploadService, sessions::Uploader};
 use services::Services;
 
 /// All gRPC services behind one router, with health and reflection.
-pub(crate) fn router(services: Services, uploader: Uploader, faults: impl Fault) -> Result<axum::Router, Failure> {
+pub(crate) fn router(
+    cluster: ClusterId,
+    services: Services,
+    uploader: Uploader,
+    faults: impl Fault,
+) -> Result<axum::Router, Failure> {
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
@@ -50,5 +62,16 @@ pub(crate) fn router(services: Services, uploader: Uploader, faults: impl Fault)
         .add_service(ClusterServer::new(services))
         .add_service(upload)
         .add_service(FaultServer::new(faults));
-    Ok(routes.prepare().into_axum_router())
+    let own = cluster.to_string();
+    Ok(routes.prepare().into_axum_router().layer(InterceptorLayer::new(move |request| check_cluster(&own, request))))
+}
+
+/// Refuses a call that is meant for another cluster.
+fn check_cluster(own: &str, request: Request<()>) -> Result<Request<()>, Status> {
+    let Some(meant) = request.metadata().get(CLUSTER_KEY).filter(|meant| *meant != own) else { return Ok(request) };
+    let failure = Failure::new(ErrorCode::OtherCluster, "another library answers at this address")
+        .because(format!("expected cluster {}, found {own}", meant.to_str().unwrap_or_default()))
+        .because("was the node started with an empty data directory?")
+        .hint("if the new library is the right one: `vsctl context accept`");
+    Err(status_from_failure(&failure))
 }

@@ -13,7 +13,7 @@ use vs_wire::v1;
 use vsd_core::{
     meta::{
         Command, View,
-        table::{JobKind, Response},
+        table::{COMMAND_VERSION, JobKind, Response},
     },
     repair::drain,
 };
@@ -108,11 +108,22 @@ impl Services {
         let open = Self::open_job_for(&state.view(), node, JobKind::Remove)?;
         drop(state);
         if record.removed || repeated || (open.is_some() && !request.lost) {
-            return Ok(v1::RemoveNodeResponse { node: Some(before), changed: repeated, job: open });
+            return Ok(v1::RemoveNodeResponse {
+                node: Some(before),
+                changed: repeated,
+                job: open,
+                ..Default::default()
+            });
         }
         if request.lost && before.state != "down" {
             return Err(Failure::new(ErrorCode::Conflict, format!("{node} is {}, not down", before.state))
                 .because("its chunks are not lost: without --lost they are moved first"));
+        }
+        let mut lost_videos = if request.lost { self.videos_lost_with(node).await? } else { Vec::new() };
+        let lost_videos_total = lost_videos.len() as u64;
+        lost_videos.truncate(PAGE_ITEMS_MAX as usize);
+        if lost_videos_total > 0 && !request.accept_loss && !request.dry_run {
+            return Err(Failure::loss_not_accepted(node, lost_videos_total));
         }
         let layout = self.meta.layout_without(node).await?;
         let remove = Command::NodeRemove { node, layout, lost: request.lost, job: None };
@@ -141,7 +152,13 @@ impl Services {
         }
         let state = self.meta.read().await?;
         let job = Self::open_job_for(&state.view(), node, JobKind::Remove)?;
-        Ok(v1::RemoveNodeResponse { node: Some(self.node_in(&state.view(), request.node)?), changed: true, job })
+        Ok(v1::RemoveNodeResponse {
+            node: Some(self.node_in(&state.view(), request.node)?),
+            changed: true,
+            job,
+            lost_videos,
+            lost_videos_total,
+        })
     }
 
     /// Whether the layouts in use place chunks on a node, and whether it processes an upload.
@@ -212,7 +229,14 @@ impl Services {
     pub(crate) async fn compare_replicas(&self) -> Result<v1::VerifyReplicasResponse, Failure> {
         let index = self.meta.append_mark().await?;
         let members = self.meta.cluster_state();
-        let ask = async |member: &v1::Member| (member.id, self.meta.digest_of(NodeId(member.id), index).await);
+        let nodes = self.node_infos(&self.meta.stale().state.view())?;
+        let ask = async |member: &v1::Member| {
+            if nodes.iter().any(|node| node.id == member.id && node.command_version != COMMAND_VERSION) {
+                let why = Failure::new(ErrorCode::NotSupported, "it runs another vsd, whose digests differ");
+                return (member.id, Err(PeerError::Refused(why)));
+            }
+            (member.id, self.meta.digest_of(NodeId(member.id), index).await)
+        };
         let digests = join_all(members.members.iter().map(ask)).await;
         let leader = members.leader.unwrap_or_default();
         let right = digests

@@ -14,6 +14,7 @@ use vs_core::{
     limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
     manifest::MisplacedReplica,
     state::{NodeState, ReplicaState},
+    text::{copies_on_nodes, counted},
 };
 use vs_wire::{scheme_to_wire, v1};
 use vsd_core::{
@@ -40,10 +41,16 @@ use crate::{
 /// How long a node may take to answer, while a person waits.
 const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Damaged videos that `vsctl status` names.
+const DAMAGED_TITLES_MAX: usize = 5;
+/// What to do about a damaged video, in the order of what costs least.
+pub(super) const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing disks and take removed nodes back \
+    with `vsd rejoin`; only then upload the same file again";
+
 /// A group with its misplaced replicas.
 struct PlacedGroup {
     group: ChunkGroup,
-    displaced: Vec<MisplacedReplica>,
+    misplaced: Vec<MisplacedReplica>,
 }
 
 impl PlacedGroup {
@@ -53,7 +60,7 @@ impl PlacedGroup {
             placed_layout: layout,
             target: layout,
             fallback_layout: None,
-            displaced: &self.displaced,
+            misplaced: &self.misplaced,
         }
     }
 
@@ -76,8 +83,11 @@ impl Services {
         })?;
         let infos = self.node_infos(&state.view())?;
         let (id, room) = (asset.id, layout.width());
-        let (width, owed) = (asset.scheme.width(), asset.missing_replicas);
-        let mut answer = v1::Redundancy { stand_ins: asset.handoffs, owed, ..v1::Redundancy::default() };
+        let (width, unwritten) = (asset.scheme.width(), asset.missing_replicas);
+        // a small cluster with a copy on every node does the best that it can
+        let is_on_all_nodes =
+            !asset.scheme.is_erasure_coded() && infos.iter().filter(|info| info.state != "out").count() <= room;
+        let mut answer = v1::Redundancy { stand_ins: asset.handoffs, owed: unwritten, ..v1::Redundancy::default() };
         // a long video has a hundred parts to decode
         let listed = tokio::task::spawn_blocking(move || groups(&state.view(), &asset)).await;
         let groups = listed.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))??;
@@ -94,21 +104,26 @@ impl Services {
                 }
             }
         };
-        let ask = async |wanted: Vec<(NodeId, ChunkHash)>| ChunkReport::collect(wanted, held).await;
+        let ask = async |desired: Vec<(NodeId, ChunkHash)>| ChunkReport::collect(desired, held).await;
         let report = ask(groups.iter().flat_map(|placed| placed.placing(&layout).replicas_to_query()).collect()).await;
         let presence = |id| if addr_of(id).is_some() { NodeState::Up } else { NodeState::Down };
         let health = |placed: &PlacedGroup| {
             let found = placed.placing(&layout).plan_repair(presence, |node, chunk| report.status(node, chunk)).health;
             // the layout has fewer nodes than the scheme needs
-            if found == GroupHealth::Healthy && room < placed.group.width { GroupHealth::Degraded } else { found }
+            if found == GroupHealth::Healthy && room < placed.group.width && !is_on_all_nodes {
+                GroupHealth::Degraded
+            } else {
+                found
+            }
         };
         let found: Vec<_> = groups.iter().map(|placed| (placed, health(placed))).collect();
 
         // like a reader, look on all nodes for chunks that are not where they belong
-        let astray = found.iter().filter(|(_, health)| *health == GroupHealth::Missing);
-        let astray: HashSet<_> =
-            astray.flat_map(|(placed, _)| &placed.group.members).map(|member| member.hash).collect();
-        let everywhere = infos.iter().flat_map(|info| astray.iter().map(|chunk| (NodeId(info.id), *chunk))).collect();
+        let not_found = found.iter().filter(|(_, health)| *health == GroupHealth::Missing);
+        let not_found: HashSet<_> =
+            not_found.flat_map(|(placed, _)| &placed.group.members).map(|member| member.hash).collect();
+        let everywhere =
+            infos.iter().flat_map(|info| not_found.iter().map(|chunk| (NodeId(info.id), *chunk))).collect();
         let elsewhere: HashSet<_> = ask(everywhere).await.stored().collect();
         for (placed, health) in found {
             let data = u64::try_from(placed.group.data_count).unwrap_or(0);
@@ -119,7 +134,7 @@ impl Services {
                 GroupHealth::Missing => answer.missing += data,
             }
         }
-        answer.note = note(room, width, owed, &report.unresponsive_nodes());
+        answer.note = note(room, width, is_on_all_nodes, unwritten, &report.unresponsive_nodes());
         Ok(answer)
     }
 }
@@ -130,23 +145,26 @@ fn may_answer(info: &v1::NodeInfo) -> bool {
 
 /// Every group of an asset.
 fn groups(view: &View<'_>, asset: &AssetRecord) -> Result<Vec<PlacedGroup>, Failure> {
-    let astray = MisplacedReplicas::load(view, asset.id).map_err(internal_error)?;
+    let misplaced = MisplacedReplicas::load(view, asset.id).map_err(internal_error)?;
     let mut all = Vec::new();
     for part in view.parts_of(asset) {
         for group in part.map_err(internal_error)?.groups(asset.id, asset.scheme) {
-            all.push(PlacedGroup { displaced: astray.of_group(&group), group });
+            all.push(PlacedGroup { misplaced: misplaced.of_group(&group), group });
         }
     }
     Ok(all)
 }
 
-fn note(room: usize, width: usize, owed: u64, unresponsive: &[NodeId]) -> String {
+fn note(room: usize, width: usize, is_on_all_nodes: bool, unwritten: u64, unresponsive: &[NodeId]) -> String {
     let mut notes = Vec::new();
     if room < width {
-        notes.push(format!("{room} of {width} replicas: the cluster has no more nodes"));
+        notes.push(match is_on_all_nodes {
+            true => copies_on_nodes(room),
+            false => format!("{room} of {width} replicas: the layout has no more nodes"),
+        });
     }
-    if owed > 0 {
-        notes.push(format!("{owed} replicas are still to be written"));
+    if unwritten > 0 {
+        notes.push(format!("{unwritten} replicas are still to be written"));
     }
     if !unresponsive.is_empty() {
         let names: Vec<_> = unresponsive.iter().map(NodeId::to_string).collect();
@@ -189,8 +207,8 @@ pub(crate) struct PolicyContext {
 impl Services {
     pub(crate) fn policy_context(&self, view: &View<'_>) -> Result<PolicyContext, Failure> {
         let layout = self.meta.layouts().current(view).map_err(internal_error)?;
-        let picture = self.meta.watch_cluster_state().borrow().clone();
-        let is_up = |id: u64| picture.nodes.iter().all(|node| node.id != id || node.state != "down");
+        let cluster = self.meta.watch_cluster_state().borrow().clone();
+        let is_up = |id: u64| cluster.nodes.iter().all(|node| node.id != id || node.state != "down");
         let up = layout.iter().flat_map(|layout| &layout.nodes).filter(|node| is_up(node.id.0)).count();
         Ok(PolicyContext {
             policy: RedundancyPolicy::from_settings(*view).map_err(internal_error)?,
@@ -204,23 +222,41 @@ impl Services {
     fn desired_scheme(
         view: &View<'_>,
         asset: &AssetRecord,
-        terms: &PolicyContext,
+        context: &PolicyContext,
     ) -> Result<(DesiredScheme, u64), Failure> {
         let views = scheme_policy::total_views(*view, asset.id).map_err(internal_error)?;
-        Ok((scheme_policy::desired_scheme(asset, views, terms.now, &terms.policy, terms.room), views))
+        Ok((scheme_policy::desired_scheme(asset, views, context.now, &context.policy, context.room), views))
     }
 
     /// Why an asset cannot have its desired scheme yet; empty when it can.
     pub(crate) fn deferral_reason(
         view: &View<'_>,
         asset: &AssetRecord,
-        terms: &PolicyContext,
+        context: &PolicyContext,
     ) -> Result<String, Failure> {
-        if terms.up >= Scheme::ERASURE_CODED.width() {
+        if context.up >= Scheme::ERASURE_CODED.width() {
             return Ok(String::new());
         }
-        let wanted = Self::desired_scheme(view, asset, terms)?.0;
-        Ok(deferral_text(&wanted, asset, terms))
+        let desired = Self::desired_scheme(view, asset, context)?.0;
+        Ok(deferral_text(&desired, asset, context))
+    }
+
+    /// How far the change to the desired scheme is; empty if the asset has it.
+    pub(super) fn scheme_change(
+        view: &View<'_>,
+        asset: &AssetRecord,
+        context: &PolicyContext,
+    ) -> Result<String, Failure> {
+        let desired = Self::desired_scheme(view, asset, context)?.0.scheme;
+        if desired == asset.scheme {
+            return Ok(String::new());
+        }
+        let jobs = view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
+        let progress = match jobs.iter().find(|job| job.asset == Some(asset.id) && !job.state.is_over()) {
+            Some(job) => format!("{} % ({})", (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0), job.id),
+            None => "0 %, waiting for its turn".to_owned(),
+        };
+        Ok(format!("being changed to {desired}: {progress}"))
     }
 
     fn redundancy_of(
@@ -228,23 +264,23 @@ impl Services {
         view: &View<'_>,
         video: &VideoRecord,
         asset: &AssetRecord,
-        terms: &PolicyContext,
+        context: &PolicyContext,
     ) -> Result<v1::RedundancyInfo, Failure> {
-        let (wanted, views) = Self::desired_scheme(view, asset, terms)?;
+        let (desired, views) = Self::desired_scheme(view, asset, context)?;
         let room = self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
         let physical = asset.physical_bytes(room);
-        let is_as_wanted = wanted.scheme == asset.scheme;
-        let wanted_bytes = if is_as_wanted { physical } else { estimated_bytes(asset, wanted.scheme, terms.room) };
+        let is_as_desired = desired.scheme == asset.scheme;
+        let wanted_bytes = if is_as_desired { physical } else { estimated_bytes(asset, desired.scheme, context.room) };
         Ok(v1::RedundancyInfo {
             video: video.id.to_string(),
             title: video.title.clone(),
             scheme: Some(scheme_to_wire(asset.scheme)),
-            wanted: Some(scheme_to_wire(wanted.scheme)),
+            wanted: Some(scheme_to_wire(desired.scheme)),
             chosen: format_redundancy(asset.redundancy),
-            why: wanted.reason.to_string(),
-            note: deferral_text(&wanted, asset, terms),
+            why: desired.reason.to_string(),
+            note: deferral_text(&desired, asset, context),
             views,
-            age_ms: terms.now.0.saturating_sub(asset.created_at.0),
+            age_ms: context.now.0.saturating_sub(asset.created_at.0),
             logical_bytes: asset.track_bytes(),
             physical_bytes: physical,
             wanted_bytes,
@@ -252,6 +288,7 @@ impl Services {
             owed: asset.missing_replicas,
             pending: asset.pending.map(|pending| scheme_to_wire(pending.scheme)),
             asset: asset.id.0,
+            shared_with: Vec::new(),
         })
     }
 
@@ -262,10 +299,10 @@ impl Services {
         let limit = check_limit(request.limit)?;
         let (state, age_ms) = self.state(request.consistency()).await?;
         let view = state.view();
-        let terms = self.policy_context(&view)?;
+        let context = self.policy_context(&view)?;
         let of = |video: &VideoRecord| {
             let asset = asset_of(&view, video)?;
-            self.redundancy_of(&view, video, &asset, &terms)
+            self.redundancy_of(&view, video, &asset, &context)
         };
         let mut answer = v1::ListRedundancyResponse { age_ms, ..v1::ListRedundancyResponse::default() };
         if !request.video.is_empty() {
@@ -296,61 +333,76 @@ impl Services {
         let state = self.meta.read().await?;
         let before = previous_response(&state.view(), origin)?;
         let video = find_video(&state.view(), &request.video)?;
+        let sharing = state.view().videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
+        let shared_with = sharing.into_iter().filter(|other| other.id != video.id).map(|other| other.title).collect();
         let set = Command::RedundancySet { video: video.id, redundancy };
         match before {
             Some(response) => drop(response.into_result()?),
             None if request.dry_run => {
                 self.meta.dry_run(set).await?.into_result()?;
-                let (view, terms) = (state.view(), self.policy_context(&state.view())?);
+                let (view, context) = (state.view(), self.policy_context(&state.view())?);
                 let asset = AssetRecord { redundancy, ..asset_of(&view, &video)? };
-                return self.redundancy_of(&view, &video, &asset, &terms);
+                return Ok(v1::RedundancyInfo { shared_with, ..self.redundancy_of(&view, &video, &asset, &context)? });
             }
             None => drop(self.meta.propose_for(origin, set).await?.into_result()?),
         }
         let state = self.meta.read().await?;
-        let (view, terms) = (state.view(), self.policy_context(&state.view())?);
-        self.redundancy_of(&view, &video, &asset_of(&view, &video)?, &terms)
+        let (view, context) = (state.view(), self.policy_context(&state.view())?);
+        Ok(v1::RedundancyInfo {
+            shared_with,
+            ..self.redundancy_of(&view, &video, &asset_of(&view, &video)?, &context)?
+        })
     }
 }
 
 /// Assets whose redundancy needs attention.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug, Default)]
 pub(crate) struct RedundancyIssues {
     /// Waiting for more nodes.
     pub(crate) deferred: u64,
     /// With misplaced or missing replicas.
-    pub(crate) displaced: u64,
-    pub(crate) damaged: u64,
+    pub(crate) misplaced: u64,
+    /// Titles of damaged videos.
+    pub(crate) damaged: Vec<String>,
 }
 
 impl RedundancyIssues {
     pub(crate) fn add(&mut self, asset: &AssetRecord, is_deferred: bool) {
         self.deferred += u64::from(is_deferred);
-        self.displaced += u64::from(asset.has_misplaced_replicas());
-        self.damaged += u64::from(asset.damaged);
+        self.misplaced += u64::from(asset.has_misplaced_replicas());
     }
 
     /// A line for each reason.
-    pub(crate) fn add_warnings(&self, terms: &PolicyContext, notes: &mut Vec<String>) {
-        let videos = |count: u64| if count == 1 { "1 video".to_owned() } else { format!("{count} videos") };
-        if self.damaged > 0 {
-            notes.push(format!("{} with chunks that cannot be rebuilt: upload them again", videos(self.damaged)));
+    pub(crate) fn add_warnings(&self, context: &PolicyContext, notes: &mut Vec<String>) {
+        let videos = |count: u64| counted(count, "video");
+        if !self.damaged.is_empty() {
+            let mut titles: Vec<_> =
+                self.damaged.iter().take(DAMAGED_TITLES_MAX).map(|title| format!("\"{title}\"")).collect();
+            if self.damaged.len() > DAMAGED_TITLES_MAX {
+                titles.push("more in `vsctl ls --filter status=damaged`".to_owned());
+            }
+            notes.push(format!(
+                "{} with chunks that cannot be rebuilt: {}",
+                counted(self.damaged.len(), "video"),
+                titles.join(", ")
+            ));
+            notes.push(DAMAGE_ADVICE.to_owned());
         }
-        if self.displaced > 0 {
-            notes.push(format!("{} not fully replicated yet: see `vsctl repair status`", videos(self.displaced)));
+        if self.misplaced > 0 {
+            notes.push(format!("{} not fully replicated yet: see `vsctl repair status`", videos(self.misplaced)));
         }
         if self.deferred > 0 {
-            notes.push(format!("{}: {}", videos(self.deferred), too_few(terms.up)));
+            notes.push(format!("{}: {}", videos(self.deferred), too_few(context.up)));
         }
     }
 }
 
 /// Why an asset is not erasure-coded yet, if it should be.
-fn deferral_text(wanted: &DesiredScheme, asset: &AssetRecord, terms: &PolicyContext) -> String {
-    let becomes_coded = wanted.scheme.is_erasure_coded() && !asset.scheme.is_erasure_coded();
-    match wanted.deferred {
-        Some(_) => too_few(terms.up),
-        None if becomes_coded && terms.up < wanted.scheme.width() => too_few(terms.up),
+fn deferral_text(desired: &DesiredScheme, asset: &AssetRecord, context: &PolicyContext) -> String {
+    let becomes_coded = desired.scheme.is_erasure_coded() && !asset.scheme.is_erasure_coded();
+    match desired.deferred {
+        Some(_) => too_few(context.up),
+        None if becomes_coded && context.up < desired.scheme.width() => too_few(context.up),
         None => String::new(),
     }
 }

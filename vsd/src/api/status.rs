@@ -11,7 +11,7 @@ use vs_core::{
 use vs_wire::v1::{self, VideoStatus};
 use vsd_core::meta::{
     View,
-    table::{DirState, NodeRecord},
+    table::{COMMAND_VERSION, DirState, NodeRecord, SettingName},
 };
 
 use super::{redundancy::RedundancyIssues, services::Services};
@@ -69,7 +69,9 @@ impl Services {
 
     fn count_videos(&self, view: &View<'_>, answer: &mut v1::StatusResponse) -> Result<(), Failure> {
         let mut after = None;
-        let mut seen = HashSet::new();
+        let (mut seen, mut outside_trash) = (HashSet::new(), HashSet::new());
+        let reclaim_delay_ms = view.setting(SettingName::DropDelay).map_err(internal_error)?;
+        let space = answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
         let (policy, mut issues) = (self.policy_context(view)?, RedundancyIssues::default());
         loop {
             let page = view.videos(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
@@ -80,12 +82,21 @@ impl Services {
             after = Some(last.id);
             for record in &page {
                 let (video, asset) = self.describe(view, record, &policy)?;
-                *answer.videos_by_status.entry(status_name(video.status()).to_owned()).or_default() += 1;
+                *answer.videos_by_status.entry(video.status_name().to_owned()).or_default() += 1;
+                space.trash_until_ms = space.trash_until_ms.max(video.purge_at_ms);
                 // videos that share an asset share its bytes
                 if seen.insert(video.asset) {
                     answer.logical_bytes += video.logical_bytes;
                     answer.physical_bytes += video.physical_bytes;
-                    issues.add(&asset, !video.note.is_empty() && video.status() == VideoStatus::Ready);
+                    space.uploaded_bytes += asset.bytes;
+                    space.original_bytes += if asset.options.keep_original { asset.bytes } else { 0 };
+                    space.trash_bytes += video.physical_bytes;
+                    issues
+                        .add(&asset, !video.note.is_empty() && video.status() == VideoStatus::Ready && !video.damaged);
+                }
+                if record.trashed.is_none() {
+                    space.trash_bytes -= if outside_trash.insert(video.asset) { video.physical_bytes } else { 0 };
+                    issues.damaged.extend(video.damaged.then_some(video.title));
                 }
             }
         }
@@ -112,14 +123,19 @@ impl Services {
 
     /// Adds warnings about the nodes and about Raft.
     fn add_node_warnings(&self, view: &View<'_>, answer: &mut v1::StatusResponse) -> Result<(), Failure> {
-        let node_count = view.current_layout().map_err(internal_error)?.map_or(0, |layout| layout.nodes.len());
-        if node_count < REPLICAS {
-            answer.notes.push(format!("only {node_count} of {REPLICAS} replicas are stored: add more nodes"));
+        let node_count =
+            self.meta.layouts().current(view).map_err(internal_error)?.map_or(0, |layout| layout.nodes.len());
+        let members: Vec<_> = answer.nodes.iter().filter(|node| node.state != "out").collect();
+        if node_count < REPLICAS.min(members.len()) {
+            answer.notes.push(format!("only {node_count} of {} nodes store replicas", members.len()));
+        }
+        for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
+            answer.notes.push(format!("{} runs an older vsd: new features wait until it is upgraded", NodeId(node.id)));
         }
         for node in answer.nodes.iter().filter(|node| matches!(node.state.as_str(), "down" | "suspect")) {
             let last_seen = node.heard_ms.map(|ms| human_duration(Duration::from_millis(ms)));
-            let last_seen =
-                last_seen.map_or("it has not been heard of".to_owned(), |ago| format!("last heard of {ago} ago"));
+            let last_seen = last_seen
+                .map_or("no heartbeat since the leader started".to_owned(), |ago| format!("last heartbeat {ago} ago"));
             answer.notes.push(format!("{} is {}: {last_seen}", NodeId(node.id), node.state));
         }
         let cluster = answer.cluster.get_or_insert_default();
@@ -140,16 +156,5 @@ fn open_sessions(view: &View<'_>) -> Result<u32, Failure> {
         let Some(last) = page.last() else { return Ok(open) };
         after = Some(last.id);
         open += u32::try_from(page.iter().filter(|record| !record.is_over()).count()).unwrap_or(0);
-    }
-}
-
-fn status_name(status: VideoStatus) -> &'static str {
-    match status {
-        VideoStatus::Unspecified => "unknown",
-        VideoStatus::Uploading => "uploading",
-        VideoStatus::Processing => "processing",
-        VideoStatus::Ready => "ready",
-        VideoStatus::Failed => "failed",
-        VideoStatus::Trashed => "trashed",
     }
 }

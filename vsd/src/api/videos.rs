@@ -16,11 +16,13 @@ use vs_wire::{
 };
 use vsd_core::meta::{
     Command, View,
-    table::{self, AssetRecord, ClientId, IngestStatus, SettingName, SourceInfo, SourceStream, VideoRecord},
+    table::{
+        self, AssetRecord, ClientId, IngestStatus, ListPosition, SettingName, SourceInfo, SourceStream, VideoRecord,
+    },
 };
 
 use super::{
-    redundancy::PolicyContext,
+    redundancy::{DAMAGE_ADVICE, PolicyContext},
     services::{Services, asset_of, find_video},
 };
 use crate::{
@@ -32,21 +34,69 @@ use crate::{
 /// Longest page, in bytes: descriptions may be long, and a message may not.
 const PAGE_BYTES_MAX: usize = 4 << 20;
 
+/// The order of a list, and the last video that was read.
+#[derive(Clone, Copy)]
+enum Cursor {
+    ById(Option<VideoId>),
+    ByAge(Option<ListPosition>),
+}
+
+impl Cursor {
+    /// A list goes on in the order in which it began.
+    fn new(view: &View<'_>, request: &v1::ListVideosRequest) -> Result<Self, Failure> {
+        let token = &request.page_token;
+        if token.is_empty() && request.newest_first && view.upgrade().map_err(internal_error)?.has_age_index() {
+            return Ok(Self::ByAge(None));
+        }
+        page_start(token).map(Self::ById).or_else(|_| page_start(token).map(Self::ByAge))
+    }
+
+    fn read(self, view: &View<'_>, limit: u32) -> Result<Vec<VideoRecord>, Failure> {
+        match self {
+            Self::ById(after) => view.videos(after, limit).map_err(internal_error),
+            Self::ByAge(after) => view.newest_videos(after, limit).map_err(internal_error),
+        }
+    }
+
+    /// Moves behind a video, and returns where it was.
+    fn advance(&mut self, video: &VideoRecord) -> Self {
+        let next = match self {
+            Self::ById(_) => Self::ById(Some(video.id)),
+            Self::ByAge(_) => Self::ByAge(Some(video.position())),
+        };
+        std::mem::replace(self, next)
+    }
+
+    fn token(self) -> String {
+        match self {
+            Self::ById(after) => after.map(|id| id.to_string()).unwrap_or_default(),
+            Self::ByAge(after) => after.map(|position| position.to_string()).unwrap_or_default(),
+        }
+    }
+}
+
 impl Services {
     async fn list(&self, request: v1::ListVideosRequest) -> Result<v1::ListVideosResponse, Failure> {
         let limit = check_limit(request.limit)?;
         let statuses: BTreeSet<_> = request.statuses().collect();
         let (state, age_ms) = self.state(request.consistency()).await?;
         let view = state.view();
-        let mut after = page_start::<VideoId>(&request.page_token)?;
+        let mut cursor = Cursor::new(&view, &request)?;
         let policy = self.policy_context(&view)?;
-        let mut answer = v1::ListVideosResponse { age_ms, ..v1::ListVideosResponse::default() };
+        let mut answer = v1::ListVideosResponse {
+            age_ms,
+            newest_first: matches!(cursor, Cursor::ByAge(_)),
+            ..v1::ListVideosResponse::default()
+        };
         let mut bytes = 0;
         loop {
-            let page = view.videos(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
-            let Some(last) = page.last() else { return Ok(answer) };
-            after = Some(last.id);
+            // one more than is listed tells whether there is another page
+            let page = cursor.read(&view, u32::try_from(limit + 1).unwrap_or(PAGE_ITEMS_MAX))?;
+            if page.is_empty() {
+                return Ok(answer);
+            }
             for record in &page {
+                let before = cursor.advance(record);
                 let (video, _) = self.describe(&view, record, &policy)?;
                 let status = video.status();
                 let is_listed =
@@ -56,7 +106,7 @@ impl Services {
                 }
                 bytes += video.encoded_len();
                 if answer.items.len() == limit || (bytes > PAGE_BYTES_MAX && !answer.items.is_empty()) {
-                    answer.next_page_token = answer.items.last().map(|video| video.id.clone()).unwrap_or_default();
+                    answer.next_page_token = before.token();
                     return Ok(answer);
                 }
                 answer.items.push(video);
@@ -68,7 +118,11 @@ impl Services {
         let (state, age_ms) = self.state(request.consistency()).await?;
         let view = state.view();
         let record = find_video(&view, &request.video)?;
-        let (video, asset) = self.describe(&view, &record, &self.policy_context(&view)?)?;
+        let policy = self.policy_context(&view)?;
+        let (mut video, asset) = self.describe(&view, &record, &policy)?;
+        if video.note.is_empty() && video.status() == VideoStatus::Ready {
+            video.note = Self::scheme_change(&view, &asset, &policy)?;
+        }
         let mut detail = v1::VideoDetail {
             source: asset.source.as_ref().map(|source| source_to_wire(source, asset.bytes)),
             tracks: asset.tracks.iter().map(track_info).collect(),
@@ -94,6 +148,9 @@ impl Services {
         let (mut status, note) = match &asset.status {
             IngestStatus::Uploading => (VideoStatus::Uploading, String::new()),
             IngestStatus::Processing => (VideoStatus::Processing, String::new()),
+            IngestStatus::Ready if asset.damaged => {
+                (VideoStatus::Ready, format!("chunks are missing: {DAMAGE_ADVICE}"))
+            }
             IngestStatus::Ready => (VideoStatus::Ready, Self::deferral_reason(view, &asset, policy)?),
             IngestStatus::Failed { reason } => (VideoStatus::Failed, reason.clone()),
         };
@@ -123,8 +180,19 @@ impl Services {
             tags: record.tags.iter().map(|(key, value)| v1::Tag { key: key.clone(), value: value.clone() }).collect(),
             file_name: record.file_name.clone(),
             revision: record.revision,
+            damaged: asset.damaged,
+            reclaim: None,
         };
         Ok((video, asset))
+    }
+
+    /// The same, with what purging it frees.
+    fn describe_changed(&self, view: &View<'_>, record: &VideoRecord) -> Result<v1::Video, Failure> {
+        let (video, _) = self.describe(view, record, &self.policy_context(view)?)?;
+        let is_shared = view.videos_of(record.asset, 2).map_err(internal_error)?.len() > 1;
+        let bytes = if is_shared { 0 } else { video.physical_bytes };
+        let delay_ms = view.setting(SettingName::DropDelay).map_err(internal_error)?;
+        Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
     }
 
     async fn edit(&self, origin: CommandOrigin, request: v1::EditVideoRequest) -> Result<v1::Video, Failure> {
@@ -152,7 +220,7 @@ impl Services {
             Some(response) => (response, None),
             None => {
                 let record = find_video(&state.view(), text)?;
-                let before = self.describe(&state.view(), &record, &self.policy_context(&state.view())?)?.0;
+                let before = self.describe_changed(&state.view(), &record)?;
                 if dry_run {
                     return Ok(before);
                 }
@@ -168,9 +236,7 @@ impl Services {
         let view = state.view();
         match view.video(video).map_err(internal_error)? {
             // others may have changed it since
-            Some(record) => {
-                Ok(v1::Video { revision, ..self.describe(&view, &record, &self.policy_context(&view)?)?.0 })
-            }
+            Some(record) => Ok(v1::Video { revision, ..self.describe_changed(&view, &record)? }),
             None => Ok(v1::Video { id: video.to_string(), revision, ..v1::Video::default() }),
         }
     }

@@ -172,7 +172,11 @@ impl NodeHost for DaemonHost {
                 tracing::debug!(%asset, %refused, "placement not recorded")
             }
             RepairEvent::AssetDamaged(asset) => {
-                tracing::error!(%asset, "asset damaged: no node can provide some of its chunks")
+                let videos = self.meta.stale().state.view().videos_of(asset, u32::MAX).unwrap_or_default();
+                for video in videos {
+                    let advice = "no node has some of its chunks; `vsctl status` says what to try";
+                    tracing::error!(%asset, video = %video.id, title = ?video.title, "video damaged: {advice}");
+                }
             }
             RepairEvent::AssetRecovered(asset) => tracing::info!(%asset, "asset is complete again"),
             RepairEvent::DamageRefused { asset, refused } => {

@@ -13,12 +13,14 @@ use std::{
 };
 
 use clap::Args;
+use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     unit::human_ago,
 };
 
+use super::file_owner::FileOwner;
 use super::stopped_node::NodeArgs;
 use crate::{
     config::Config,
@@ -56,6 +58,7 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
             .hint("vsd recover --force-new-cluster --dry-run --data-dir DIR"));
     }
     let config = args.place.config()?;
+    let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
     if args.dry_run {
         let identity = data_dir::load_member_identity(root)?;
@@ -82,7 +85,7 @@ fn finish(data: &mut DataDir, incarnation: u64) -> Result<(), Failure> {
     let NodeIdentity { node, cluster, .. } = &data.identity;
     let addrs = offline::summarize_offline(&data.meta(), *node)?.addrs;
     let addr = addrs.get(node).map_or("HOST:PORT", String::as_str);
-    eprintln!("hint: start it as before: `vsd serve --data-dir {}`", data.root().display());
+    eprintln!("hint: start it as before: `{}`", complete_hint("vsd serve"));
     eprintln!("hint: start the others, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`");
     print(&format!("{node} is the only node of cluster {cluster}, incarnation {incarnation}\n"))
 }

@@ -14,15 +14,16 @@ use tokio::{
     task::JoinHandle,
 };
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
+
 use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    id::{ClusterId, NodeId},
+    id::NodeId,
 };
 use vs_wire::v1;
 use vsd_core::meta::{Command, table::Role};
 
+use super::file_owner::FileOwner;
 use crate::{
     api::{
         self,
@@ -34,9 +35,11 @@ use crate::{
     config::{Config, LogFormat, node_spec},
     gc::collector::GarbageCollector,
     join::{
-        admission::{Seeds, join_cluster, source_ip},
+        admission::{Seeds, join_cluster, rejoin_cluster, source_ip},
         chunk_dirs::{NodeRegistration, open_storage_dirs},
-        data_dir::{DataDir, InitMode, NodeStage},
+        data_dir::{DataDir, NodeStage},
+        first_start::{StartMode, open_data_dir},
+        marker::MarkerFile,
     },
     maintenance::{
         service::MaintenanceService,
@@ -49,7 +52,7 @@ use crate::{
     },
     repair::{executor::spawn_repairer, service::RepairService},
     storage::{disk::RealDisk, http, reserve::MetaReserve, store::ChunkStore},
-    system::{exit_for_signal, raise_fd_limit, sd_notify, stop_signal, wall_ms},
+    system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms},
     testing::{
         faults::{FaultInjector, FaultService, fault_injector},
         faulty_disk::open_faulty,
@@ -71,23 +74,13 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 /// How often the daemon checks that Raft still runs.
 const FATAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How a node starts that has nothing yet.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum StartMode {
-    /// As the first of a cluster.
-    Bootstrap,
-    /// By joining the cluster that one of these nodes is a member of.
-    Join(Vec<String>),
-    /// Not at all: it must have data.
-    Existing,
-}
-
 /// Runs a node until a signal ends it. `supervisor` is the `vsd dev` that started it, if one did: then labs can inject
 /// faults.
 pub(crate) fn main(config: &Config, mode: &StartMode, supervisor: Option<SocketAddr>) -> Result<Exit, Failure> {
     init_logging(config)?;
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
+    let _owner = FileOwner::of_data_dir(config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.map_err(|error| Failure::new(ErrorCode::Internal, "cannot start threads").because(error))?;
     let ended = runtime.block_on(run_node(config, mode, faults.as_ref()));
@@ -98,18 +91,13 @@ pub(crate) fn main(config: &Config, mode: &StartMode, supervisor: Option<SocketA
 async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultInjector>>) -> Result<Exit, Failure> {
     let stop = stop_signal();
     tokio::pin!(stop);
-    let (init, members) = match mode {
-        StartMode::Bootstrap => (InitMode::Bootstrap(ClusterId::from_random(rand::random())), &[][..]),
-        StartMode::Join(members) => (InitMode::Join(Uuid::from_bytes(rand::random())), members.as_slice()),
-        StartMode::Existing => (InitMode::Refuse, &[][..]),
-    };
-    let mut data = DataDir::open(&config.node.data_dir, init, &config.node.listen.to_string())?;
-    if data.identity.stage == NodeStage::Bootstrapping && !config.node.roles.contains(&Role::Metadata) {
-        return Err(Failure::new(ErrorCode::Config, "the first node of a cluster needs the role `metadata`"));
-    }
+    let starting = tokio::spawn(extend_start_timeout());
+    // the nodes of `vsd dev` are thrown away
+    let marker = MarkerFile::of(config).filter(|_| faults.is_none());
+    let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
     let listener = bind(config).await?;
     let seeds = tokio::select! {
-        seeds = join_cluster(&mut data, config, members) => seeds?,
+        seeds = find_cluster(&mut data, config, mode.members(), marker.as_ref()) => seeds?,
         signal = &mut stop => return Ok(exit_for_signal(signal)),
     };
 
@@ -129,6 +117,9 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
     };
     let running = match started {
         Some(Ok((running, ready_routers))) => {
+            if let Some(marker) = marker {
+                marker.keep_updated(data.identity.cluster, meta.clone());
+            }
             let _ = routers.set(ready_routers);
             running
         }
@@ -139,6 +130,7 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
         }
     };
     let reserve_task = tokio::spawn(async move { reserve.run().await });
+    starting.abort();
     sd_notify("READY=1");
     tracing::info!(
         node = %data.identity.node,
@@ -161,6 +153,20 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
     running.stop(&meta, server, &closing).await;
     tracing::info!("stopped");
     Ok(exit_for_signal(signal))
+}
+
+/// Joins, rejoins without a log, or just learns where the other nodes are.
+async fn find_cluster(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+    marker: Option<&MarkerFile>,
+) -> Result<Seeds, Failure> {
+    if !data.has_lost_log() {
+        return join_cluster(data, config, members).await;
+    }
+    tracing::warn!(path = %data.meta().display(), "the metadata of this node is lost");
+    rejoin_cluster(data, config, &[members, &marker.map(MarkerFile::members).unwrap_or_default()].concat()).await
 }
 
 /// Resolves once the daemon is closing.
@@ -201,7 +207,7 @@ impl RunningNode {
         };
         let (store, registration) = open_storage_dirs(config, data, meta, node_spec(config), &open_disk).await?;
         let store = Arc::new(store);
-        meta.set_node_info_source(local_node_info(&store));
+        meta.set_node_info_source(local_node_info(&store, reserve));
         let uploader = Uploader::start(uploader_options(config, data, &store), meta.clone()).await?;
         let maintenance = MaintenanceService::start(node, store.dirs_shared(), maintenance_config(&config.storage))?;
         let chunks = ChunkClient::with_local_address(source_ip(config));
@@ -221,7 +227,7 @@ impl RunningNode {
             shutdown: closed,
         };
         let fault_service = FaultService::new(node, store.clone(), faults.cloned());
-        let grpc = api::router(services, uploader.clone(), fault_service)?;
+        let grpc = api::router(data.identity.cluster, services, uploader.clone(), fault_service)?;
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
         let reporting =
@@ -306,8 +312,8 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
 }
 
 /// What this node reports of its disks.
-fn local_node_info(store: &Arc<ChunkStore>) -> NodeInfoSource {
-    let store = store.clone();
+fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>) -> NodeInfoSource {
+    let (store, reserve) = (store.clone(), reserve.clone());
     Box::new(move || {
         let (total, free) = store.space();
         let stats = store.stats();
@@ -319,6 +325,8 @@ fn local_node_info(store: &Arc<ChunkStore>) -> NodeInfoSource {
             disk_total_bytes: total,
             disk_used_bytes: total.saturating_sub(free),
             disk_room_bytes: store.room_bytes(),
+            reserve_bytes: reserve.held_bytes() + stats.iter().map(|(_, stats)| stats.reserve_bytes).sum::<u64>(),
+            metadata_bytes: reserve.metadata_bytes(),
             ..v1::NodeInfo::default()
         }
     })

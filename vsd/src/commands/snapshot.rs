@@ -17,12 +17,14 @@ use nix::{
     fcntl::{AT_FDCWD, RenameFlags, renameat2},
 };
 use serde::Serialize;
+use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     unit::human_bytes,
 };
 use vsd_core::meta::table::Role;
 
+use super::file_owner::FileOwner;
 use super::stopped_node::{NodeArgs, to_json};
 use crate::{
     config::{Config, node_spec},
@@ -96,6 +98,7 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
         return Err(already_exists(file));
     }
     let config = args.place.config()?;
+    let _owner = FileOwner::of_data_dir(&config);
     let data = data_dir::open_stopped(&config.node.data_dir, &format!("vsd snapshot, process {}", std::process::id()))?;
     let partial = [file.as_os_str().to_owned(), OsString::from(".partial")].into_iter().collect::<OsString>();
     let partial = PathBuf::from(partial);
@@ -212,6 +215,7 @@ fn json_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) ->
 #[allow(clippy::print_stderr, reason = "what to do next")]
 fn load(args: &LoadArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
+    let _owner = FileOwner::of_data_dir(&config);
     if !config.node.roles.contains(&Role::Metadata) {
         return Err(Failure::new(ErrorCode::Config, "the first node of a cluster needs the role `metadata`"));
     }
@@ -228,7 +232,7 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     let who = format!("vsd snapshot, process {}", std::process::id());
     let loaded = data_dir::create_from_snapshot(root, &who, |folder| load_metadata(&args.file, folder, &config))?;
     let addr = config.node.advertised_addr();
-    eprintln!("hint: start it with `vsd serve --data-dir {}`", root.display());
+    eprintln!("hint: start it with `{}`", complete_hint("vsd serve"));
     eprintln!("hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`");
     print(&format!(
         "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry {index}\n",

@@ -16,6 +16,7 @@ use vs_core::{
 };
 use vsd_core::storage::InspectError;
 
+use super::config_flags::load_config;
 use crate::{
     config::{Config, ConfigSources, environment},
     join::data_dir,
@@ -45,11 +46,7 @@ pub(crate) fn chunk_dirs(config: &Config) -> Result<ChunkDirs, Failure> {
     let root = &config.node.data_dir;
     let owner = data_dir::load_identity(root)?;
     let mut found = ChunkDirs::default();
-    let paths = match config.storage.dirs.is_empty() {
-        true => vec![root.join("chunks")],
-        false => config.storage.dirs.clone(),
-    };
-    for path in paths {
+    for path in config.chunk_dirs() {
         match identify(&owner, &path) {
             Ok(None) => {}
             Ok(Some((id, key))) => found.dirs.push(ChunkDir { id, key, path }),
@@ -151,6 +148,6 @@ impl NodeArgs {
     pub(crate) fn config(&self) -> Result<Config, Failure> {
         let dir = self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned());
         let overrides = dir.map(|dir| ("node.data_dir".to_owned(), dir)).into_iter().collect();
-        Config::load(&ConfigSources { file: self.config.clone(), environment: environment(), overrides })
+        load_config(&ConfigSources { file: self.config.clone(), environment: environment(), overrides })
     }
 }

@@ -3,6 +3,7 @@
 //! Invariants:
 //! - A request with the same key is for the same node, so a lost answer creates no second one.
 //! - A directory of one cluster never joins another, and a node whose directory was emptied joins as a new one.
+//! - A node that has lost its log never keeps its id within an incarnation: it has forgotten its votes.
 //! - A node joins a later incarnation of its cluster only if `--join` names a member, and keeps its chunks.
 
 use std::{net::IpAddr, time::Duration};
@@ -12,6 +13,7 @@ use vs_core::{
     id::{ClusterId, NodeId},
 };
 use vs_wire::v1;
+use vsd_core::meta::table::NodeSpec;
 
 use super::data_dir::{DataDir, NodeStage};
 use crate::{
@@ -41,9 +43,8 @@ pub(crate) fn source_ip(config: &Config) -> Option<IpAddr> {
 /// # Errors
 /// When the cluster refuses the node for good.
 pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
-    // all machines may have the same list, with their own address in it
     let own_addr = config.node.advertised_addr();
-    let members: &[_] = &members.iter().filter(|member| **member != own_addr).cloned().collect::<Vec<_>>();
+    let members = &other_nodes(config, members);
     match data.identity.stage {
         NodeStage::Joining if members.is_empty() => {
             return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
@@ -51,24 +52,69 @@ pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &
         }
         NodeStage::Joining => {}
         NodeStage::Bootstrapping | NodeStage::Admitted | NodeStage::Member => {
-            return rejoin_cluster(data, config, members).await;
+            return return_as_member(data, config, members).await;
         }
     }
-    for round in 0.. {
-        if let Some((answer, seeds)) = send_join_requests(data, config, members).await? {
-            let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
-                Failure::new(ErrorCode::Internal, "the id of the cluster is not valid").because(&answer.cluster_id)
-            })?;
-            let node = NodeId(answer.node);
-            data.set_admitted(cluster, answer.incarnation, node)?;
-            tracing::info!(%node, %cluster, "admitted");
-            for (before, _) in seeds.iter().filter(|(other, addr)| *other != node && *addr == own_addr) {
-                tracing::warn!(
-                    "{before} had this address before; this is a new node, {node}, without its chunks. If {before} is \
+    let (answer, seeds) = ask_until_admitted(data, config, members, false).await?;
+    let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
+        Failure::new(ErrorCode::Internal, "the id of the cluster is not valid").because(&answer.cluster_id)
+    })?;
+    let node = NodeId(answer.node);
+    data.set_admitted(cluster, answer.incarnation, node)?;
+    tracing::info!(%node, %cluster, "admitted");
+    for (before, _) in seeds.iter().filter(|(other, addr)| *other != node && *addr == own_addr) {
+        tracing::warn!(
+            "{before} had this address before; this is a new node, {node}, without its chunks. If {before} is \
                      gone for good, remove it with `vsctl node rm {before}`"
-                );
-            }
-            return Ok(seeds);
+        );
+    }
+    Ok(seeds)
+}
+
+/// Has a former member admitted without its log. It keeps its chunks, and gets a new id unless the cluster is in a later
+/// incarnation.
+pub(crate) async fn rejoin_cluster(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
+    let (previous, members) = (data.identity.node, other_nodes(config, members));
+    if members.is_empty() {
+        return Err(Failure::new(
+            ErrorCode::DataDir,
+            format!("{previous} needs the metadata of another node, and knows none"),
+        )
+        .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
+        .because("the only node of a library needs a saved snapshot: see `vsd snapshot load --help`")
+        .hint("name a node of its cluster: `vsd rejoin HOST:PORT`"));
+    }
+    let (answer, seeds) = ask_until_admitted(data, config, &members, true).await?;
+    let node = NodeId(answer.node);
+    if node != previous {
+        data.set_rejoined(answer.incarnation, node)?;
+        tracing::warn!("{previous} has rejoined as {node}, with its chunks");
+    } else if answer.incarnation > data.identity.incarnation {
+        data.reset_for_incarnation(answer.incarnation)?;
+    } else {
+        return Err(Failure::new(
+            ErrorCode::NotSupported,
+            "the other nodes run an older vsd, which cannot take a node back",
+        )
+        .hint("upgrade them, then run `vsd rejoin`"));
+    }
+    Ok(seeds)
+}
+
+/// All machines may have the same list, with their own address in it.
+fn other_nodes(config: &Config, members: &[String]) -> Vec<String> {
+    members.iter().filter(|member| **member != config.node.advertised_addr()).cloned().collect()
+}
+
+async fn ask_until_admitted(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+    without_log: bool,
+) -> Result<(v1::JoinResponse, Seeds), Failure> {
+    for round in 0.. {
+        if let Some(admitted) = send_join_requests(data, config, members, without_log).await? {
+            return Ok(admitted);
         }
         if round % WARN_EVERY_ROUNDS == 0 {
             tracing::warn!(members = members.join(","), "not admitted to the cluster yet; retrying");
@@ -80,13 +126,15 @@ pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &
 
 /// Lets a node that was a member learn the others' addresses, and join a later incarnation of its cluster. Nobody needs
 /// to answer.
-async fn rejoin_cluster(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
+async fn return_as_member(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
     if !members.is_empty()
         && let Some(incarnation) = read_incarnation(&data.meta())
     {
         data.set_incarnation(incarnation)?;
     }
-    let Some((answer, seeds)) = send_join_requests(data, config, members).await? else { return Ok(Seeds::new()) };
+    let Some((answer, seeds)) = send_join_requests(data, config, members, false).await? else {
+        return Ok(Seeds::new());
+    };
     if answer.incarnation > data.identity.incarnation {
         data.reset_for_incarnation(answer.incarnation)?;
     }
@@ -98,6 +146,7 @@ async fn send_join_requests(
     data: &mut DataDir,
     config: &Config,
     members: &[String],
+    without_log: bool,
 ) -> Result<Option<(v1::JoinResponse, Seeds)>, Failure> {
     // stored before the request, so that a retry has the same key
     if !members.is_empty() {
@@ -110,7 +159,8 @@ async fn send_join_requests(
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
         roles: config.node.roles.iter().map(|role| role.as_str().to_owned()).collect(),
-        version: env!("CARGO_PKG_VERSION").to_owned(),
+        version: NodeSpec::own_version(),
+        without_log,
         cluster_id: if is_new { String::new() } else { identity.cluster.to_string() },
         node: identity.node.0,
         incarnation: identity.incarnation,

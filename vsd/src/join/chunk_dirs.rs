@@ -28,10 +28,10 @@ use vsd_core::{
         Command, View,
         table::{DirRecord, DirSpec, DirState, NodeSpec, Response},
     },
-    storage::{EngineConfig, OpenError},
+    storage::{Disk, EngineConfig, OpenError},
 };
 
-use super::data_dir::DataDir;
+use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten};
 use crate::{
     config::Config,
     meta::{MetaError, StateRead, handle::Meta},
@@ -103,7 +103,7 @@ impl NodeRegistration {
                     }
                     tokio::time::sleep(REGISTER_RETRY_DELAY).await;
                 }
-                claimed_count => return claimed_count,
+                answer => return answer,
             }
         }
     }
@@ -133,6 +133,7 @@ pub(crate) async fn open_storage_dirs(
     let state = latest_state(meta).await?;
     let mut unusable = Vec::new();
     let known_here = registered_dirs(&state.view(), node)?;
+    check_none_forgotten(config, &known_here)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
     let id = |claimed: &ClaimedDir| known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id);
     let dirs = claimed.iter().map(|claimed| (DirId(0), dir_spec(claimed))).collect();
@@ -156,7 +157,7 @@ pub(crate) async fn open_storage_dirs(
             });
             registration.dirs.retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
             registration.unregistered_dirs = Some(registration.dirs.iter().map(|(_, dir)| dir.key).collect());
-            tracing::warn!("no quorum: serving chunks by this node's own state");
+            tracing::warn!(why = failure.what, "no quorum: serving chunks by this node's own state");
             claimed.iter().filter_map(id).collect()
         }
         Err(failure) => return Err(failure),
@@ -213,8 +214,7 @@ fn claim_dirs(
     let owner = DirOwner { cluster: data.identity.cluster, node: data.identity.node, known };
     let mut all: Vec<ClaimedDir> = Vec::new();
     let is_default = config.storage.dirs.is_empty();
-    let paths = if is_default { vec![data.chunks()] } else { config.storage.dirs.clone() };
-    for path in paths {
+    for path in config.chunk_dirs() {
         let claimed = owner.claim(&path, is_default).and_then(|claimed| {
             match all.iter().find(|other| other.identity.key == claimed.identity.key) {
                 Some(other) => Err(ClaimError::Copy(other.path.clone())),
@@ -249,13 +249,14 @@ fn open_dir(
     failed_fsync: bool,
     open_disk: &OpenDisk<'_>,
 ) -> Result<Directory, OpenError> {
+    let disk = open_disk(&claimed.path, claimed.lock);
     let options = EngineConfig {
         failed_fsync,
         full_percent: config.storage.full_percent,
-        ..EngineConfig::new(id, rand::random())
+        ..EngineConfig::new(id, rand::random()).scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
     };
     let limits = DirLimits::new(config.storage.warn_percent.min(config.storage.full_percent));
-    Directory::open(open_disk(&claimed.path, claimed.lock), &claimed.path, options, limits)
+    Directory::open(disk, &claimed.path, options, limits)
 }
 
 fn dir_spec(claimed: &ClaimedDir) -> DirSpec {

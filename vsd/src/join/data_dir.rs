@@ -6,6 +6,7 @@
 //! | `node.toml` | format, cluster, node, and its stage |
 //! | `meta/` | Raft log and state |
 //! | `meta.incarnation-N/` | the metadata of an earlier incarnation; never read |
+//! | `meta.of-NODE/` | what was left of the metadata when the node rejoined under a new id; never read |
 //! | `meta.loading/` | a snapshot that is being loaded; complete once there is a `node.toml` |
 //! | `chunks/` | superblocks, unless the configuration names other directories |
 //! | `spool/` | uploads that are being received |
@@ -20,7 +21,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use nix::fcntl::{Flock, FlockArg};
+use nix::{
+    errno::Errno,
+    fcntl::{Flock, FlockArg},
+};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
@@ -86,12 +90,15 @@ pub(crate) enum InitMode {
     Bootstrap(ClusterId),
     /// For a node that asks to join under this key.
     Join(Uuid),
+    /// For a member of which only the chunks are left.
+    Member(ClusterId, NodeId),
 }
 
 impl InitMode {
     fn identity(self) -> Option<NodeIdentity> {
         let (stage, cluster, node, join_key) = match self {
             Self::Refuse => return None,
+            Self::Member(cluster, node) => (NodeStage::Member, cluster, node, None),
             Self::Bootstrap(cluster) => (NodeStage::Bootstrapping, cluster, NodeId(1), None),
             Self::Join(key) => (NodeStage::Joining, ClusterId::from_random([0; 16]), NodeId(0), Some(key)),
         };
@@ -114,8 +121,11 @@ impl DataDir {
         }
         if state == DirContents::Empty && new == InitMode::Refuse {
             return Err(Failure::new(ErrorCode::DataDir, format!("{} is not initialized", root.display()))
-                .because("a new node needs `--bootstrap` to create a cluster, or `--join HOST:PORT` to join one")
-                .hint(format!("vsd serve --bootstrap --data-dir {}", root.display())));
+                .because("if a library was here, mount its disk")
+                .because(
+                    "`--join HOST:PORT` adds this machine to a cluster that exists; `--bootstrap` begins another one",
+                )
+                .hint("join a cluster with `vsd init --join HOST:PORT`, or begin a library with `vsd init`"));
         }
         create_dir_synced(root).map_err(|error| data_dir_error(root, &error))?;
         let lock = lock(root, who)?;
@@ -160,10 +170,6 @@ impl DataDir {
         write_identity(&self.root, &self.identity)
     }
 
-    pub(crate) fn root(&self) -> &Path {
-        &self.root
-    }
-
     pub(crate) fn meta(&self) -> PathBuf {
         self.root.join("meta")
     }
@@ -189,6 +195,18 @@ impl DataDir {
         let stage = NodeStage::Admitted;
         self.identity = NodeIdentity { stage, cluster, incarnation, node, join_key: None, ..self.identity.clone() };
         write_identity(&self.root, &self.identity)
+    }
+
+    /// Whether the node was a member and its Raft log is gone, and with it its votes.
+    pub(crate) fn has_lost_log(&self) -> bool {
+        self.identity.stage == NodeStage::Member && self.meta().join("raft/CURRENT").try_exists().is_ok_and(|is| !is)
+    }
+
+    /// The node goes on under a new id: its metadata is set aside, and its chunks stay.
+    pub(crate) fn set_rejoined(&mut self, incarnation: u64, node: NodeId) -> Result<(), Failure> {
+        let name = format!("meta.of-{}", self.identity.node);
+        set_aside(&self.root, &name).map_err(|error| data_dir_error(&self.root, &error))?;
+        self.set_admitted(self.identity.cluster, incarnation, node)
     }
 
     /// The node joins a later incarnation of its cluster: its metadata is set aside, and its chunks stay.
@@ -276,6 +294,15 @@ pub(crate) fn create_from_snapshot(
     Ok(loaded)
 }
 
+/// Whether the directory is empty, or that of a node that no cluster has admitted.
+pub(crate) fn is_unused(root: &Path) -> Result<bool, Failure> {
+    Ok(match classify_dir(root)? {
+        DirContents::Empty => true,
+        DirContents::Ours => read_identity(root)?.stage == NodeStage::Joining,
+        DirContents::Foreign => false,
+    })
+}
+
 /// Refuses a directory that is not empty.
 pub(crate) fn ensure_empty(root: &Path) -> Result<(), Failure> {
     if classify_dir_ignoring(root, &[LOADING])? == DirContents::Empty {
@@ -346,7 +373,8 @@ pub(crate) fn load_identity(root: &Path) -> Result<NodeIdentity, Failure> {
 pub(crate) fn lock(root: &Path, who: &str) -> Result<Flock<File>, Failure> {
     let path = root.join("LOCK");
     let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path);
-    let mut lock = acquire_lock(root, file.map_err(|error| data_dir_error(root, &error))?)?;
+    let mut lock =
+        acquire_lock(root, file.map_err(|error| data_dir_error(root, &error))?, FlockArg::LockExclusiveNonblock)?;
     let written = lock.set_len(0).and_then(|()| writeln!(lock, "{who}"));
     written.map_err(|error| data_dir_error(root, &error))?;
     Ok(lock)
@@ -355,14 +383,18 @@ pub(crate) fn lock(root: &Path, who: &str) -> Result<Flock<File>, Failure> {
 /// Locks the directory without changing anything in it. None if no daemon has ever used it.
 pub(crate) fn lock_read_only(root: &Path) -> Result<Option<Flock<File>>, Failure> {
     match File::open(root.join("LOCK")) {
-        Ok(file) => acquire_lock(root, file).map(Some),
+        // shared, because NFS gives no exclusive lock on a file that is open for reading
+        Ok(file) => acquire_lock(root, file, FlockArg::LockSharedNonblock).map(Some),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(data_dir_error(root, &error)),
     }
 }
 
-fn acquire_lock(root: &Path, file: File) -> Result<Flock<File>, Failure> {
-    Flock::lock(file, FlockArg::LockExclusiveNonblock).map_err(|(mut file, _)| {
+fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, Failure> {
+    Flock::lock(file, kind).map_err(|(mut file, error)| {
+        if error != Errno::EWOULDBLOCK {
+            return data_dir_error(root, &error.into()).because("its file system refuses to lock the file LOCK");
+        }
         let mut holder = String::new();
         let _ = file.read_to_string(&mut holder);
         Failure::new(ErrorCode::Conflict, format!("{} is in use", root.display()))

@@ -3,3 +3,6 @@
 pub(crate) mod admission;
 pub(crate) mod chunk_dirs;
 pub(crate) mod data_dir;
+pub(crate) mod first_start;
+mod forgotten_dirs;
+pub(crate) mod marker;

@@ -19,7 +19,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::{
     cluster::{self, health::FailureDetector, view::DiskUsage},
-    meta::{TableError, View, table::NodeRecord},
+    meta::{LayoutCache, TableError, View, table::NodeRecord},
 };
 
 use crate::{
@@ -63,6 +63,7 @@ struct Inner {
     leadership: Leadership,
     pub(crate) peers: Peers,
     pub(crate) state: StateStore,
+    layouts: LayoutCache,
     node_info: OnceLock<NodeInfoSource>,
     /// On the leader: the last heartbeat of each other node.
     reports: Mutex<HashMap<NodeId, v1::HeartbeatRequest>>,
@@ -73,11 +74,12 @@ struct Inner {
 }
 
 impl ClusterMonitor {
-    pub(crate) fn new(leadership: Leadership, peers: Peers, state: StateStore) -> Self {
+    pub(crate) fn new(leadership: Leadership, peers: Peers, state: StateStore, layouts: LayoutCache) -> Self {
         Self(Arc::new(Inner {
             leadership,
             peers,
             state,
+            layouts,
             node_info: OnceLock::new(),
             reports: Mutex::default(),
             health: Mutex::new(FailureDetector::new(0)),
@@ -155,7 +157,10 @@ impl ClusterMonitor {
 
     /// What the previous leader sent: a new leader uses it until the others report.
     fn previous_reports(&self) -> HashMap<NodeId, v1::HeartbeatRequest> {
-        let received = lock(&self.0.leader_state).take().map(|(_, state)| state).unwrap_or_default();
+        let Some((at, mut received)) = lock(&self.0.leader_state).take() else { return HashMap::new() };
+        for heard_ms in received.nodes.iter_mut().filter_map(|node| node.heard_ms.as_mut()) {
+            *heard_ms += as_millis(at.elapsed());
+        }
         let member = |id| received.members.iter().find(|member| member.id == id).cloned();
         let report = |node: &v1::NodeInfo| {
             (NodeId(node.id), v1::HeartbeatRequest { member: member(node.id), node: Some(node.clone()) })
@@ -272,13 +277,16 @@ impl ClusterMonitor {
             .to_owned();
             members.push(member);
         }
-        let nodes = node_infos(&view, |node| {
+        let nodes = node_infos(&view, &self.0.layouts, |node| {
             if node == self.0.leadership.node() {
                 return (self.own_node(), NodeState::Up, Some(0));
             }
             let live = reports.get(&node).and_then(|report| report.node.clone()).unwrap_or_default();
             let (now_ms, health) = (self.0.leadership.now_ms(), lock(&self.0.health));
-            (live, health.state(node, now_ms), health.since_heartbeat_ms(node, now_ms))
+            let silent_ms = health.silent_ms(node, now_ms);
+            // until it reports, its last heartbeat is the one that the previous leader got
+            let heard_ms = health.since_heartbeat_ms(node, now_ms).or(live.heard_ms.map(|ms| ms + silent_ms));
+            (v1::NodeInfo { silent_ms: Some(silent_ms), ..live }, health.state(node, now_ms), heard_ms)
         })?;
         let epoch = view.current_epoch()?.map_or(0, |epoch| epoch.0);
         Ok(v1::ClusterState { members, nodes, epoch, ..v1::ClusterState::default() })
@@ -333,7 +341,7 @@ impl ClusterMonitor {
             voter: membership.voter_ids().any(|voter| voter == *id),
             ..v1::Member::default()
         };
-        let nodes = node_infos(&view, |_| (v1::NodeInfo::default(), NodeState::Unknown, None))?;
+        let nodes = node_infos(&view, &self.0.layouts, |_| (v1::NodeInfo::default(), NodeState::Unknown, None))?;
         let epoch = view.current_epoch()?.map_or(0, |epoch| epoch.0);
         let members = membership.nodes().map(member).collect();
         Ok(v1::ClusterState { members, nodes, epoch, ..v1::ClusterState::default() })
@@ -368,7 +376,7 @@ pub(crate) fn to_cluster_view(state: &v1::ClusterState) -> cluster::ClusterView 
         disk_available_bytes: info.disk_room_bytes,
         damaged: info.damaged,
         dirs_generation: info.dirs_changed,
-        heartbeat_age_ms: info.heard_ms,
+        heartbeat_age_ms: info.silent_ms.or(info.heard_ms),
     };
     cluster::ClusterView {
         leader: state.leader.map(NodeId),
@@ -380,9 +388,10 @@ pub(crate) fn to_cluster_view(state: &v1::ClusterState) -> cluster::ClusterView 
 /// Every registered node, with its live values.
 fn node_infos(
     view: &View<'_>,
+    layouts: &LayoutCache,
     live: impl Fn(NodeId) -> (v1::NodeInfo, NodeState, Option<u64>),
 ) -> Result<Vec<v1::NodeInfo>, TableError> {
-    let layout = view.current_layout()?;
+    let layout = layouts.current(view)?;
     let records = view.nodes(None, PAGE_ITEMS_MAX)?;
     let node = |record: NodeRecord| {
         let (live, shown, heard_ms) = live(record.id);
@@ -402,7 +411,8 @@ pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo
         roles: record.spec.roles.iter().map(|role| role.as_str().to_owned()).collect(),
         zone: record.zone().to_owned(),
         state: NodeState::from_name(&live.state).with_desired(record.desired_state, record.removed).as_str().to_owned(),
-        version: record.spec.version.clone(),
+        version: record.spec.release().to_owned(),
+        command_version: record.spec.command_version(),
         joined_at_ms: record.joined_ms,
         ..live
     }

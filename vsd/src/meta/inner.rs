@@ -35,6 +35,7 @@ use crate::raft::{
     propose::{self, CommandOrigin, Proposals},
     quorum,
     read_index::{ReadBarrier, ReadIndexWorker},
+    rebuild::rebuild_state_if_damaged,
     state::StateStore,
     types::{MetaError, Raft},
 };
@@ -103,6 +104,7 @@ pub(crate) struct Inner {
 
 /// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
 pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenError> {
+    rebuild_state_if_damaged(&options.dir)?;
     let state = StateStore::open(&options.dir.join("state"))?;
     let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
     check_consistency(&options.dir, &log, &state)?;
@@ -129,9 +131,9 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenE
         applied: state.watch_applied(),
     };
     let read_barrier = ReadBarrier::start(reader, stop.clone());
-    let proposals = Proposals::new(raft.clone(), leadership.clone(), peers.clone(), Handle::current());
-    let monitor = ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone());
+    let proposals = Proposals::new(raft.clone(), leadership.clone(), peers.clone(), state.clone(), Handle::current());
     let layouts = LayoutCache::default();
+    let monitor = ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone(), layouts.clone());
     let inner = Arc::new(Inner {
         node,
         raft,

@@ -1,5 +1,7 @@
 //! A member's half of joining: registers new nodes, and takes back nodes that were members.
 
+use std::time::Duration;
+
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -13,22 +15,17 @@ use vsd_core::meta::{
 };
 
 use super::inner::Inner;
-use crate::raft::{propose::CommandOrigin, types::MetaError};
+use crate::raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError};
+
+/// How long a node that is to be replaced may take to show that it still runs.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Inner {
     /// Registers a new node, or takes back one that was a member.
     pub(crate) async fn admit(&self, join: v1::JoinRequest) -> Result<v1::JoinResponse, Failure> {
-        let invalid = |what: &str| Failure::new(ErrorCode::Invalid, what);
         let me = self.peers.me();
         let node = if join.cluster_id.is_empty() {
-            let key: Uuid = join.key.parse().map_err(|_| invalid("the node's key is not a UUID"))?;
-            let roles: Result<_, ()> = join.roles.iter().map(|role| role.parse()).collect();
-            let roles = roles.map_err(|()| invalid("this release does not know one of the roles"))?;
-            let spec = NodeSpec { addr: join.addr, zone: join.zone, roles, version: join.version };
-            match self.proposals.propose(CommandOrigin::Node, Command::NodeJoin { key, spec }).await?.into_result()? {
-                Response::Node { node, .. } => node,
-                other => return Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}"))),
-            }
+            self.register(Command::NodeJoin { key: key_of(&join)?, spec: spec_of(&join)? }).await?
         } else {
             if join.cluster_id != me.cluster.to_string() {
                 return Err(Failure::new(ErrorCode::Conflict, "the node belongs to another cluster")
@@ -38,7 +35,7 @@ impl Inner {
                     ))
                     .hint("to join this one, name an empty directory with `--data-dir DIR`"));
             }
-            self.readmit(&join).await?
+            if join.without_log { self.take_back(&join).await? } else { self.readmit(&join).await? }
         };
         let state = self.state.read();
         let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).map_err(MetaError::from)?;
@@ -50,6 +47,32 @@ impl Inner {
             node: node.0,
             members: nodes.into_iter().map(member).collect(),
         })
+    }
+
+    async fn register(&self, command: Command) -> Result<NodeId, Failure> {
+        match self.proposals.propose(CommandOrigin::Node, command).await?.into_result()? {
+            Response::Node { node, .. } => Ok(node),
+            other => Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}"))),
+        }
+    }
+
+    /// The id of a former member that comes without its log.
+    async fn take_back(&self, join: &v1::JoinRequest) -> Result<NodeId, Failure> {
+        if join.incarnation != self.peers.me().incarnation {
+            match self.readmit(join).await {
+                // it was removed, or has voted in this incarnation
+                Err(refused) if refused.code == ErrorCode::Conflict => {}
+                kept_id => return kept_id,
+            }
+        }
+        let previous = NodeId(join.node);
+        if previous == self.node || probe_node(&self.peers, previous, PROBE_TIMEOUT).await.answered {
+            return Err(Failure::new(ErrorCode::Conflict, format!("{previous} is running elsewhere"))
+                .because("this directory is a copy of that node's; nothing was changed")
+                .hint("join as a new node with an empty one: `--data-dir DIR`"));
+        }
+        self.read_barrier.wait().await?;
+        self.register(Command::NodeRejoin { key: key_of(join)?, spec: spec_of(join)?, previous }).await
     }
 
     /// Whether a node may keep its id with the data that it has; [`crate::raft::offline`] says why one of an earlier
@@ -64,16 +87,18 @@ impl Inner {
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
         let is_older = join.incarnation < me.incarnation;
         let membership = self.leadership.metrics().membership_config;
+        if known.as_ref().is_some_and(|known| known.removed) {
+            let member = self.peers.addr(self.node).unwrap_or_default();
+            return Err(Failure { code: ErrorCode::Conflict, ..MetaError::Removed { node, member }.into() });
+        }
         let readmitted = match known {
             // a node that never left only reports its address
-            Some(known) if !is_older && !known.removed && known.spec.addr == join.addr => return Ok(node),
+            Some(known) if !is_older && known.spec.addr == join.addr => return Ok(node),
             Some(_) if is_older && membership.membership().voter_ids().any(|voter| voter == node.0) => {
                 Err(Reason::NodeInIncarnation { node, incarnation: me.incarnation }.into())
             }
             _ => {
-                let key =
-                    join.key.parse().map_err(|_| Failure::new(ErrorCode::Invalid, "the node's key is not a UUID"))?;
-                let key = Some(key).filter(|_| is_older);
+                let key = Some(key_of(join)?).filter(|_| is_older);
                 let readmit = Command::NodeReadmit { node, addr: join.addr.clone(), key };
                 self.proposals.propose(CommandOrigin::Node, readmit).await?.into_result()
             }
@@ -94,4 +119,14 @@ impl Inner {
         let hint = "keep that directory, and join as a new node with an empty one: `--data-dir DIR`";
         Err(Failure::from(refused).because(why).hint(hint))
     }
+}
+
+fn key_of(join: &v1::JoinRequest) -> Result<Uuid, Failure> {
+    join.key.parse().map_err(|_| Failure::new(ErrorCode::Invalid, "the node's key is not a UUID"))
+}
+
+fn spec_of(join: &v1::JoinRequest) -> Result<NodeSpec, Failure> {
+    let roles: Result<_, ()> = join.roles.iter().map(|role| role.parse()).collect();
+    let roles = roles.map_err(|()| Failure::new(ErrorCode::Invalid, "this release does not know one of the roles"))?;
+    Ok(NodeSpec { addr: join.addr.clone(), zone: join.zone.clone(), roles, version: join.version.clone() })
 }

@@ -19,7 +19,7 @@ use vsd_core::{
     layout::next_layout::{self, NextLayout, NodeObservation},
     meta::{
         Command, LayoutCache, TableError,
-        apply::{has_pending_expiry, is_housekeeping_due},
+        apply::{has_pending_expiry, is_housekeeping_due, next_upgrade_step},
         table::{LeaderTerm, NodeRecord, Response, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
@@ -71,6 +71,9 @@ impl LeaderTasks {
                 planner = next_layout::LayoutPlanner::default();
                 continue;
             }
+            if let Err(error) = self.upgrade().await {
+                warnings.warn(&error, "cannot raise the command version; will retry");
+            }
             if let Err(error) = self.reconcile_voters().await {
                 warnings.warn(&error, "cannot change the voters; will retry");
             }
@@ -78,6 +81,12 @@ impl LeaderTasks {
                 warnings.warn(&error, "cannot change the layout; will retry");
             }
         }
+    }
+
+    /// Takes a step towards this build's command version, once all nodes have it.
+    async fn upgrade(&self) -> Result<(), MetaError> {
+        let Some(step) = next_upgrade_step(self.state.read().tables())? else { return Ok(()) };
+        self.proposals.propose(CommandOrigin::Node, step).await.map(drop)
     }
 
     async fn reconcile_voters(&self) -> Result<(), MetaError> {

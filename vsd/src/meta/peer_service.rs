@@ -138,6 +138,14 @@ impl peer_server::Peer for PeerService {
     async fn install_snapshot(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let SnapshotPiece { vote, meta, offset, data, done } = decode_message(&message.kept)?;
+        // an install that finds the disk full stops Raft; it copies the file and unpacks it
+        let piece_bytes = data.len() as u64;
+        if !self.0.state.has_room(piece_bytes.saturating_add(offset.saturating_add(piece_bytes).saturating_mul(2))) {
+            return Err(status_from_failure(&Failure::new(
+                ErrorCode::NoSpace,
+                "no room for a snapshot of the metadata",
+            )));
+        }
         let request = InstallSnapshotRequest { vote, meta, offset, data, done };
         let answer = self.0.raft.install_snapshot(request).await;
         if answer.is_ok() {
@@ -147,12 +155,14 @@ impl peer_server::Peer for PeerService {
     }
 
     async fn poll(&self, request: Request<v1::PollRequest>) -> Result<Response<v1::PollResponse>, Status> {
-        let (poll, _) = self.verify_caller(request)?;
+        let (poll, from) = self.verify_caller(request)?;
+        let caller_removed =
+            self.0.state.read().view().node(from).is_ok_and(|node| node.is_some_and(|node| node.removed));
         let last = LeaderTerm::new(poll.last_term, NodeId(poll.last_leader));
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
         let metrics = self.0.leadership.metrics();
         let state = raft_state_name(metrics.state).to_owned();
-        Ok(Response::new(v1::PollResponse { granted, state, term: metrics.current_term }))
+        Ok(Response::new(v1::PollResponse { granted, state, term: metrics.current_term, caller_removed }))
     }
 
     async fn elect(&self, request: Request<v1::ElectRequest>) -> Result<Response<v1::ElectResponse>, Status> {

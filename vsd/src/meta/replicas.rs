@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use vs_core::{hash::Hasher, id::NodeId};
 use vs_wire::v1;
-use vsd_core::meta::{Command, table::Response};
+use vsd_core::meta::{Command, table::Response, without_wording};
 
 use super::{handle::Meta, inner::Inner};
 use crate::raft::{generation::StateRead, peers::PeerError, types::MetaError};
@@ -115,7 +115,7 @@ fn digest(index: u64, state: &StateRead) -> Result<v1::DigestResponse, MetaError
         from = [last.as_slice(), &[0]].concat();
         for (key, value) in &page {
             records += 1;
-            for part in [key, value] {
+            for part in [key, without_wording(key, value).as_ref().unwrap_or(value)] {
                 hasher.update(&u64::try_from(part.len()).unwrap_or(u64::MAX).to_le_bytes());
                 hasher.update(part);
             }

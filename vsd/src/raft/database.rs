@@ -48,10 +48,8 @@ impl From<OpenError> for Failure {
         let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::DataDir };
         let failure = Self::new(code, error.to_string());
         match error {
-            OpenError::NotBootstrapped { .. } => failure.hint("begin a new cluster with `vsd serve --bootstrap`"),
-            OpenError::Lost { .. } => {
-                failure.hint("start with an empty data directory: the machine joins as a new node")
-            }
+            OpenError::NotBootstrapped { .. } | OpenError::Lost { .. } | OpenError::Damaged { .. } => failure
+                .hint("if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this node's chunks"),
             _ => failure,
         }
     }
@@ -73,14 +71,21 @@ pub(crate) fn options() -> Options {
     options
 }
 
+/// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its write-ahead log. It
+/// opens as it was before the hole, and the Raft log has the rest.
+pub(crate) fn state_options() -> Options {
+    let mut options = options();
+    options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+    options
+}
+
 /// Opens a database. Unsynced writes of an earlier process are durable afterwards.
-pub(crate) fn open(path: &Path) -> Result<DB, OpenError> {
-    DB::open(&options(), path).map_err(|error| not_opened(path, error))
+pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, OpenError> {
+    DB::open(options, path).map_err(|error| not_opened(path, error))
 }
 
 /// Opens a database for reading; no byte on the disk changes.
-pub(crate) fn open_read_only(path: &Path) -> Result<DB, OpenError> {
-    let mut options = options();
+pub(crate) fn open_read_only(path: &Path, mut options: Options) -> Result<DB, OpenError> {
     options.create_if_missing(false);
     DB::open_for_read_only(&options, path, false).map_err(|error| not_opened(path, error))
 }

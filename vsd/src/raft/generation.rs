@@ -29,7 +29,7 @@ use openraft::EntryPayload;
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use vs_core::{codec, hash::Hasher};
-use vsd_core::meta::{KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response};
+use vsd_core::meta::{Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response};
 
 use super::{
     database::{self, OpenError, sync_dir},
@@ -143,7 +143,7 @@ fn read_key<T: DeserializeOwned>(db: &DB, key: &'static [u8]) -> Result<Option<T
 impl Generation {
     /// Opens the database in this folder, or creates it.
     pub(crate) fn open(path: PathBuf) -> Result<Self, OpenError> {
-        let db = database::open(&path)?;
+        let db = database::open(&path, &database::state_options())?;
         Ok(Self { db, folder: GenerationDir { path, retired: false.into() } })
     }
 
@@ -166,6 +166,10 @@ impl Generation {
                     let mut over = Txn::new(&txn);
                     let answer = apply(&mut over, entry.log_id.index, command)?;
                     let writes = over.into_writes();
+                    // builds of different command versions may have worded the same change differently
+                    if matches!((&command.command, &answer), (Command::Upgrade { .. }, Response::Done)) {
+                        chain = [0; 32];
+                    }
                     chain = extend_chain(chain, entry.log_id.index, &writes);
                     txn.merge_writes(writes);
                     answer
@@ -225,6 +229,12 @@ impl Generation {
         Ok(self.db.write_opt(batch, &WriteOptions::default())?)
     }
 
+    /// Disk space that a snapshot takes: its files once, and what is still in memory twice.
+    pub(super) fn snapshot_bytes_needed(&self) -> u64 {
+        let bytes = |name: &str| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
+        bytes("rocksdb.live-sst-files-size") + 2 * bytes("rocksdb.cur-size-all-mem-tables")
+    }
+
     /// Makes everything applied so far durable.
     pub(crate) fn flush(&self) -> Result<(), rocksdb::Error> {
         self.db.flush()
@@ -272,7 +282,7 @@ impl OfflineState {
         let Some(pointer) = read_pointer(root)? else { return Ok(None) };
         let path = generation_folder(root, pointer.generation);
         let damaged = |why: StateError| OpenError::damaged(&path, why);
-        let db = database::open_read_only(&path)?;
+        let db = database::open_read_only(&path, database::state_options())?;
         let applied = read_key(&db, APPLIED).map_err(damaged)?;
         let members = read_key(&db, MEMBERSHIP).map_err(damaged)?.unwrap_or_default();
         Ok(Some(Self { db, applied, members, installed: pointer.snapshot }))

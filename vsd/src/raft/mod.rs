@@ -11,6 +11,7 @@ pub(crate) mod peers;
 pub(crate) mod propose;
 pub(crate) mod quorum;
 pub(crate) mod read_index;
+pub(crate) mod rebuild;
 pub(crate) mod snapshot_file;
 pub(crate) mod snapshots;
 pub(crate) mod state;

@@ -22,6 +22,7 @@ use tonic::{
     metadata::{MetadataMap, MetadataValue},
     transport::{Channel, Endpoint, Uri},
 };
+use vs_client::cli::complete_hint;
 use vs_client::connect::connection::{self, NodeStream};
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -226,9 +227,9 @@ impl Peers {
         *newer = Some(NewerIncarnation { incarnation, addr: addr.to_owned(), warned_at: Instant::now() });
         tracing::error!(
             "the cluster went on as incarnation {incarnation} after a recovery; this node has incarnation {} and is refused. \
-             Stop it and run `vsd serve --join {addr} --data-dir {}`: its chunks are kept",
+             Stop it and run `{}`: its chunks are kept",
             me.incarnation,
-            data_dir.display(),
+            complete_hint(&format!("vsd serve --join {addr} --data-dir {}", data_dir.display())),
         );
     }
 

@@ -13,13 +13,15 @@ use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{
     Command, CommandEntry,
-    table::{ClientId, Response},
+    apply::blocked_by_old_node,
+    table::{ClientId, Response, upgrade::BASE_COMMAND_VERSION},
 };
 
 use super::{
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     quorum,
+    state::StateStore,
     types::{MetaError, Raft},
 };
 use crate::system::wall_ms;
@@ -68,11 +70,14 @@ pub(crate) enum ProposeReply {
 impl From<Result<Response, MetaError>> for ProposeReply {
     fn from(answer: Result<Response, MetaError>) -> Self {
         match answer {
+            // worded here, because the other node may be older and not know the code
+            Ok(Response::Rejected(why)) => Self::Applied(Box::new(Response::Rejected(why.into_text()))),
+            Ok(Response::UploadFailed(why)) => Self::Applied(Box::new(Response::UploadFailed(why.into_text()))),
             Ok(response) => Self::Applied(Box::new(response)),
             Err(MetaError::NotLeader { .. } | MetaError::NoTransferTarget { .. }) => Self::NotLeader,
             Err(MetaError::Busy) => Self::Busy,
             Err(MetaError::TooLong(bytes)) => Self::TooLong(bytes),
-            Err(MetaError::OutcomeUnknown(_) | MetaError::NoQuorum(_)) => Self::Unknown,
+            Err(MetaError::OutcomeUnknown(_) | MetaError::NoQuorum(_) | MetaError::Removed { .. }) => Self::Unknown,
             Err(error @ (MetaError::Stopped(_) | MetaError::Tables(_))) => Self::Stopped(error.to_string()),
         }
     }
@@ -97,13 +102,14 @@ pub(crate) struct Proposals {
     raft: Raft,
     leadership: Leadership,
     peers: Peers,
+    state: StateStore,
     in_flight: Arc<Semaphore>,
     threads: Handle,
 }
 
 impl Proposals {
-    pub(crate) fn new(raft: Raft, leadership: Leadership, peers: Peers, threads: Handle) -> Self {
-        Self { raft, leadership, peers, in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)), threads }
+    pub(crate) fn new(raft: Raft, leadership: Leadership, peers: Peers, state: StateStore, threads: Handle) -> Self {
+        Self { raft, leadership, peers, state, in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)), threads }
     }
 
     /// Returns once no proposal is in flight here.
@@ -113,6 +119,11 @@ impl Proposals {
     }
 
     pub(crate) async fn propose(&self, origin: CommandOrigin, command: Command) -> Result<Response, MetaError> {
+        if command.version() > BASE_COMMAND_VERSION
+            && let Some(rejection) = blocked_by_old_node(self.state.read().tables(), &command)?
+        {
+            return Ok(Response::Rejected(rejection));
+        }
         let client = match origin {
             CommandOrigin::Client(client, seq) => Some((client, seq)),
             CommandOrigin::Node | CommandOrigin::Anonymous => None,

@@ -29,11 +29,14 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers, is_o
     let call = |voter: NodeId| async move {
         if voter == leadership.node() {
             let line = format!("{voter} {}  ok (this node)", peers.addr(voter).unwrap_or_default());
-            return NodeProbe { node: voter, answered: true, line };
+            return NodeProbe { node: voter, answered: true, says_removed: false, line };
         }
         probe_node(peers, voter, PROBE_TIMEOUT).await
     };
     let probes = join_all(voters.iter().map(|voter| call(*voter))).await;
+    if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
+        return MetaError::Removed { node: leadership.node(), member: peers.addr(probe.node).unwrap_or_default() };
+    }
     MetaError::NoQuorum(QuorumReport {
         reachable: probes.iter().filter(|probe| probe.answered).count(),
         voters: voters.len(),
@@ -47,6 +50,8 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers, is_o
 pub(crate) struct NodeProbe {
     pub(crate) node: NodeId,
     pub(crate) answered: bool,
+    /// It says that the asking node was removed from the cluster.
+    says_removed: bool,
     pub(crate) line: String,
 }
 
@@ -63,7 +68,7 @@ pub(crate) async fn probe_nodes(
     (probes, peers.newer_incarnation())
 }
 
-async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodeProbe {
+pub(crate) async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodeProbe {
     let addr = peers.addr(node).unwrap_or_default();
     // asks with an empty log, for which nobody votes
     let poll = v1::PollRequest::default();
@@ -71,9 +76,9 @@ async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodeProbe 
     match asked.await {
         Ok(answer) => {
             let line = format!("{node} {addr}  ok ({}, term {})", answer.state, answer.term);
-            NodeProbe { node, answered: true, line }
+            NodeProbe { node, answered: true, says_removed: answer.caller_removed, line }
         }
-        Err(why) => NodeProbe { node, answered: false, line: format!("{node} {addr}  {why}") },
+        Err(why) => NodeProbe { node, answered: false, says_removed: false, line: format!("{node} {addr}  {why}") },
     }
 }
 

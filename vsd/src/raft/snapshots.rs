@@ -93,7 +93,7 @@ impl SnapshotStore {
             snapshot_file::pack(&Header { meta: meta.clone(), saved: None }, checkpoint, &file)?;
             file.sync_all()
         });
-        packed.map_err(at(&new))?;
+        packed.inspect_err(|_| drop(fs::remove_file(&new))).map_err(at(&new))?;
         self.publish(PendingSnapshot(new), meta)
     }
 

@@ -34,10 +34,15 @@ use super::{
     snapshots::{SnapshotError, SnapshotStore},
     types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, StorageError, TypeConfig, storage_error},
 };
-use crate::system::wall_ms;
+use crate::system::{free_bytes, wall_ms};
 
 /// How many states right after a marked entry are kept.
 const MARKS_MAX: usize = 4;
+/// Disk space that a snapshot leaves for the log.
+const LOG_ROOM_BYTES: u64 = 1 << 20;
+/// The wait before a snapshot that failed is tried again: the first, and the longest.
+const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
 /// The state machine store. Clones share it.
 #[derive(Clone)]
 pub(crate) struct StateStore(Arc<Shared>);
@@ -237,9 +242,18 @@ impl StateStore {
         self.0.crash_at.store(step, Ordering::SeqCst);
     }
 
+    /// Whether the disk has room for so many bytes, and for the log.
+    pub(crate) fn has_room(&self, bytes: u64) -> bool {
+        free_bytes(&self.0.root).is_none_or(|free| free >= bytes.saturating_add(LOG_ROOM_BYTES))
+    }
+
     fn build(&self) -> Result<Snapshot, StateError> {
         let checkpoint = self.0.root.join(CHECKPOINT);
         let generation = self.generation();
+        // checked first: after a failed flush RocksDB takes no more writes
+        if !self.has_room(generation.snapshot_bytes_needed()) {
+            return Err(io::Error::from(io::ErrorKind::StorageFull).into());
+        }
         generation.copy_to(&checkpoint)?;
         let meta = read_snapshot_meta(&checkpoint)?;
         let stored = self.0.snapshots.store(&meta, &checkpoint);
@@ -340,7 +354,15 @@ impl RaftStateMachine<TypeConfig> for StateStore {
 
 impl RaftSnapshotBuilder<TypeConfig> for StateStore {
     async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
-        let built = blocking(self, Self::build).await;
-        built.map_err(failed(ErrorSubject::Snapshot(None), ErrorVerb::Write))
+        // an error would stop Raft, and without a snapshot the log only grows longer
+        let mut delay = RETRY_DELAY_MIN;
+        loop {
+            match blocking(self, Self::build).await {
+                Ok(snapshot) => return Ok(snapshot),
+                Err(error) => tracing::warn!(%error, "cannot write a snapshot of the metadata; will retry"),
+            }
+            tokio::time::sleep(delay).await;
+            delay = (delay * 2).min(RETRY_DELAY_MAX);
+        }
     }
 }

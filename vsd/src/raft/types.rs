@@ -55,6 +55,9 @@ pub(crate) enum MetaError {
     NotLeader { leader: Option<NodeId> },
     #[error("{0}")]
     NoQuorum(QuorumReport),
+    /// `member` is the address of a node that still belongs to the cluster.
+    #[error("{node} was removed from its cluster")]
+    Removed { node: NodeId, member: String },
     /// No other voter can lead.
     #[error("cannot transfer leadership{}: no voter answers", .wanted.map(|node| format!(" to {node}")).unwrap_or_default())]
     NoTransferTarget { wanted: Option<NodeId> },
@@ -82,7 +85,8 @@ impl From<MetaError> for Failure {
     fn from(error: MetaError) -> Self {
         let code = match &error {
             MetaError::NotLeader { .. } => ErrorCode::NotLeader,
-            MetaError::NoQuorum(_) => ErrorCode::NoQuorum,
+            // clients then ask another node
+            MetaError::NoQuorum(_) | MetaError::Removed { .. } => ErrorCode::NoQuorum,
             MetaError::OutcomeUnknown(_) => ErrorCode::Timeout,
             MetaError::Busy => ErrorCode::Busy,
             MetaError::NoTransferTarget { .. } => ErrorCode::Conflict,
@@ -92,6 +96,9 @@ impl From<MetaError> for Failure {
         let failure = Self::new(code, error.to_string());
         match error {
             MetaError::NotLeader { leader: Some(leader) } => failure.because(format!("{leader} leads")),
+            MetaError::Removed { member, .. } => failure.because(format!("the cluster goes on at {member}")).hint(
+                format!("to take it back with its chunks under a new id, stop it and run `vsd rejoin {member}` there"),
+            ),
             MetaError::NoQuorum(call) => {
                 let failure = call.lines.into_iter().fold(failure, Failure::because);
                 let unknown = "the change may have been made before the quorum was lost";

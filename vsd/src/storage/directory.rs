@@ -23,7 +23,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
-use vs_core::id::DirId;
+use vs_core::{id::DirId, text::counted};
 use vsd_core::storage::{
     ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig, EngineReader, OpenError,
     ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome, directories::WritePreference,
@@ -80,6 +80,9 @@ pub(crate) struct Counters {
     pub(crate) groups: AtomicU64,
     pub(crate) grouped: AtomicU64,
     pub(crate) stalls: AtomicU64,
+    /// Superblocks that were removed from outside: those that were written again, and the others.
+    files_rescued: AtomicU64,
+    files_lost: AtomicU64,
     pub(crate) put_latency: Histogram,
 }
 
@@ -388,6 +391,9 @@ impl<D: Disk + 'static> Directory<D> {
     /// Reads the disk space and logs when the disk fills up. After a read error it samples how much is unreadable.
     pub(crate) fn refresh(&self) {
         let _call = self.begin_call();
+        if self.reader.removed_file().is_some() {
+            self.queue.request_rescue();
+        }
         let stats = self.reader.stats();
         self.loss_detector.sample_if_needed(&self.reader, &stats);
         let stats = self.add_refusals(stats);
@@ -413,6 +419,12 @@ impl<D: Disk + 'static> Directory<D> {
         }
         if self.is_above_warning.load(Relaxed) {
             notes.push(format!("the disk of {id} ({path}) is {} % full", stats.space.map_or(0, used_percent)));
+        }
+        let removed =
+            [(&self.counters.files_rescued, "were written again"), (&self.counters.files_lost, "count as damaged")];
+        for (files, outcome) in removed.into_iter().filter(|(files, _)| files.load(Relaxed) > 0) {
+            let files = counted(files.load(Relaxed), "chunk file");
+            notes.push(format!("something removed {files} from {id} ({path}); the chunks {outcome}"));
         }
         if stats.damaged > 0 {
             notes.push(format!("{id} ({path}) holds {} damaged chunks", stats.damaged));
@@ -485,6 +497,7 @@ impl<D: Disk> Writer<D> {
                         let _ = answer.send(outcome);
                     }
                 }
+                WriterJob::Rescue => self.rescue_removed_files(&mut engine),
                 WriterJob::Retire(emptied, answer) => {
                     let call = self.calls.begin();
                     let freed = engine.retire(&emptied);
@@ -496,7 +509,17 @@ impl<D: Disk> Writer<D> {
                 tracing::error!(dir = %self.id, %why, "the data directory takes no more writes");
             }
         }
+        // the last chance: a removed file is gone once it is closed
+        self.rescue_removed_files(&mut engine);
         engine.close();
+    }
+
+    fn rescue_removed_files(&self, engine: &mut Engine<D>) {
+        let _call = self.calls.begin();
+        while let Some((superblock, is_saved)) = engine.rescue_removed_file() {
+            if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost }.fetch_add(1, Relaxed);
+            tracing::error!(dir = %self.id, superblock, is_saved, "a chunk file was removed under the running node");
+        }
     }
 
     /// Makes those deletes whose decision still holds, and answers all.

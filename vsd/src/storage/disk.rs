@@ -19,6 +19,8 @@ use nix::{
 };
 use vsd_core::storage::{Disk, DiskSpace};
 
+use super::file_system::Quirks;
+
 /// What `st_blocks` counts in, whatever the file system's own blocks are.
 pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
 
@@ -109,12 +111,21 @@ pub(crate) struct LocalDir {
     lock: Option<Flock<File>>,
     /// The directory itself, where it is not locked.
     directory: OnceLock<File>,
+    quirks: Quirks,
 }
 
 impl LocalDir {
     /// A directory that is there, and locked by whoever asks for it or by `lock`.
     pub(crate) fn new(path: &Path, lock: Option<Flock<File>>) -> Self {
-        Self { path: path.to_owned(), lock, directory: OnceLock::new() }
+        Self { path: path.to_owned(), lock, directory: OnceLock::new(), quirks: Quirks::of(path) }
+    }
+
+    /// Where a full disk would show only at fsync, every write is synced: the engine takes a failed write for a full disk,
+    /// and a failed fsync for a bad one.
+    fn writable(&self) -> OpenOptions {
+        let mut options = OpenOptions::new();
+        options.read(true).write(true).custom_flags(if self.quirks.reports_full_late { libc::O_DSYNC } else { 0 });
+        options
     }
 
     /// The directory, open from the first use on. Whatever is mounted over its path later, its files stay those of this
@@ -149,13 +160,13 @@ impl Disk for LocalDir {
     }
 
     fn create(&self, name: &str) -> io::Result<File> {
-        OpenOptions::new().read(true).write(true).create_new(true).open(self.at(name)?)
+        self.writable().create_new(true).open(self.at(name)?)
     }
 
     /// For reading only where the file system is read-only: what is there can still be served.
     fn open(&self, name: &str) -> io::Result<File> {
         let path = self.at(name)?;
-        match OpenOptions::new().read(true).write(true).open(&path) {
+        match self.writable().open(&path) {
             Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => File::open(&path),
             opened => opened,
         }
@@ -202,6 +213,9 @@ impl Disk for LocalDir {
     }
 
     fn allocate(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
+        if self.quirks.fakes_allocation {
+            return Err(io::ErrorKind::Unsupported.into());
+        }
         Ok(fallocate(file, FallocateFlags::FALLOC_FL_KEEP_SIZE, signed(offset)?, signed(bytes)?)?)
     }
 
@@ -211,7 +225,10 @@ impl Disk for LocalDir {
     }
 
     fn allocated_bytes(&self, file: &File) -> io::Result<u64> {
-        Ok(file.metadata()?.blocks() * STAT_BLOCK_BYTES)
+        let metadata = file.metadata()?;
+        // there holes count as garbage, so that compaction frees them
+        let kept = if self.quirks.keeps_punched_space { metadata.len() } else { 0 };
+        Ok(kept.max(metadata.blocks() * STAT_BLOCK_BYTES))
     }
 
     fn drop_cache(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
@@ -312,5 +329,27 @@ impl Disk for ReadOnlyDisk {
 
     fn space(&self) -> io::Result<DiskSpace> {
         self.real.space()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use nix::fcntl::{FcntlArg, fcntl};
+
+    use super::*;
+
+    /// ZFS and NFS cannot be mounted everywhere, so their quirks are set by hand.
+    #[test]
+    fn quirks_change_how_files_are_written_and_counted() {
+        let folder = tempfile::tempdir().expect("a folder");
+        for has in [false, true] {
+            let quirks = Quirks { keeps_punched_space: has, fakes_allocation: has, reports_full_late: has };
+            let disk = LocalDir { quirks, ..LocalDir::new(folder.path(), None) };
+            let file = disk.create(&has.to_string()).expect("created");
+            assert_eq!(fcntl(&file, FcntlArg::F_GETFL).expect("open") & libc::O_DSYNC != 0, has);
+            assert_eq!(disk.allocate(&file, 0, 4096).is_err(), has);
+            disk.truncate(&file, 1 << 20).expect("a hole");
+            assert_eq!(disk.allocated_bytes(&file).expect("open") >= 1 << 20, has);
+        }
     }
 }

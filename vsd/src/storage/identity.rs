@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `dir.toml` | format, cluster, node, key, and the id that the cluster gave the directory |
 //! | `dir.new` | made by the operator: this empty directory is a new disk, although another one was here before |
+//! | `dir.retired` | made by the operator: the node may start without this directory |
 //! | `fsck.toml` | left by `vsd fsck --deep --fix`: format, key, and when the directory was checked |
 //! | `scrub.toml` | how far maintenance is; may be lost |
 //! | `*.vsb` | superblocks |
@@ -36,6 +37,7 @@ use vsd_core::meta::table::DirRecord;
 const FORMAT: u32 = 1;
 const IDENTITY: &str = "dir.toml";
 const IS_NEW: &str = "dir.new";
+pub(crate) const IS_RETIRED: &str = "dir.retired";
 const CHECKED: &str = "fsck.toml";
 /// What an empty directory may hold.
 const IGNORED_FILES: &[&str] = &["lost+found", "dir.toml.new", IS_NEW];
@@ -122,6 +124,16 @@ impl DirOwner<'_> {
         }
         let lock = flock_dir(path)?;
         let identity = match DirIdentity::read(path)? {
+            // the node has rejoined under a new id, and the cluster has given it the directory
+            Some(old)
+                if old.node != self.node
+                    && self.known.iter().any(|dir| dir.key == old.key && dir.node == self.node)
+                    && old.cluster == self.cluster =>
+            {
+                let identity = DirIdentity { node: self.node, ..old };
+                identity.write(path)?;
+                identity
+            }
             Some(identity) if (identity.cluster, identity.node) != (self.cluster, self.node) => {
                 return Err(ClaimError::OtherNode { node: identity.node, cluster: identity.cluster });
             }

@@ -11,6 +11,7 @@ pub(crate) mod delete_guard;
 pub(crate) mod directory;
 pub(crate) mod disk;
 pub(crate) mod disk_health;
+mod file_system;
 pub(crate) mod http;
 pub(crate) mod identity;
 pub(crate) mod metrics;

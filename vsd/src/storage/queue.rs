@@ -72,6 +72,8 @@ pub(crate) enum WriterJob<D: Disk> {
     Group(Vec<WriteOp>, Vec<ReplySender>),
     /// Deletes that share an fsync.
     Deletes(Vec<UnneededChunk>, Vec<ReplySender<DeleteOutcome>>),
+    /// A superblock was removed from outside.
+    Rescue,
     Retire(Compaction<D>, oneshot::Sender<Result<u64, RetireError>>),
 }
 
@@ -80,6 +82,7 @@ struct QueueState<D: Disk> {
     /// Each with its place in the queue, which is free once the writer takes it.
     requests: VecDeque<(WriteRequest<D>, OwnedSemaphorePermit)>,
     closed: bool,
+    needs_rescue: bool,
 }
 
 /// The queue has been closed: no writer will answer.
@@ -95,7 +98,7 @@ pub(crate) struct WriteQueue<D: Disk> {
 
 impl<D: Disk> WriteQueue<D> {
     pub(crate) fn new() -> Arc<Self> {
-        let waiting = Mutex::new(QueueState { requests: VecDeque::new(), closed: false });
+        let waiting = Mutex::new(QueueState { requests: VecDeque::new(), closed: false, needs_rescue: false });
         Arc::new(Self { waiting, arrived: Condvar::new(), slots: Arc::new(Semaphore::new(QUEUE_MAX)) })
     }
 
@@ -110,6 +113,12 @@ impl<D: Disk> WriteQueue<D> {
         drop(waiting);
         self.arrived.notify_one();
         Ok(())
+    }
+
+    /// Makes [`WriterJob::Rescue`] the next job.
+    pub(crate) fn request_rescue(&self) {
+        self.waiting().needs_rescue = true;
+        self.arrived.notify_one();
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -133,6 +142,9 @@ impl<D: Disk> WriteQueue<D> {
     pub(crate) fn next_job(&self) -> Option<WriterJob<D>> {
         let mut waiting = self.waiting();
         loop {
+            if std::mem::take(&mut waiting.needs_rescue) {
+                return Some(WriterJob::Rescue);
+            }
             waiting.requests.retain(|(request, _)| !request.is_abandoned());
             match waiting.requests.pop_front() {
                 Some((WriteRequest::Retire(emptied, answer), _)) => return Some(WriterJob::Retire(emptied, answer)),

@@ -6,7 +6,7 @@
 
 use std::{
     fs::{self, File},
-    io,
+    io::{self, Write},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::atomic::{AtomicU64, Ordering::Relaxed},
@@ -14,11 +14,12 @@ use std::{
 };
 
 use nix::{
+    errno::Errno,
     fcntl::{FallocateFlags, fallocate},
     sys::statvfs::statvfs,
 };
 
-use super::disk::STAT_BLOCK_BYTES;
+use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
@@ -29,11 +30,13 @@ const RELEASE_BELOW_BYTES: u64 = 8 << 20;
 /// The reserve is allocated again once this much is free.
 const ALLOCATE_ABOVE_BYTES: u64 = 4 * RESERVE_BYTES;
 const POLL: Duration = Duration::from_millis(250);
+const POLLS_PER_MEASUREMENT: u32 = 20;
 
 #[derive(Debug)]
 pub(crate) struct MetaReserve {
     path: PathBuf,
     held_bytes: AtomicU64,
+    metadata_bytes: AtomicU64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,18 +61,31 @@ impl MetaReserve {
     /// The reserve of a metadata folder. If the disk is full it is released at once, so that the metadata can be opened.
     pub(crate) fn open(meta: &Path) -> Self {
         let path = meta.join("reserve");
-        let held_bytes = fs::metadata(&path).map_or(0, |file| file.blocks() * STAT_BLOCK_BYTES);
-        let reserve = Self { path, held_bytes: AtomicU64::new(held_bytes) };
+        let held_bytes = disk_bytes(&path);
+        let reserve = Self { path, held_bytes: AtomicU64::new(held_bytes), metadata_bytes: AtomicU64::new(0) };
         reserve.adjust();
         reserve
     }
 
     /// Checks the disk periodically, for ever.
     pub(crate) async fn run(&self) {
-        loop {
+        for poll in (0..POLLS_PER_MEASUREMENT).cycle() {
+            if poll == 0 {
+                let all = self.path.parent().map_or(0, disk_bytes);
+                self.metadata_bytes.store(all.saturating_sub(self.held_bytes()), Relaxed);
+            }
             tokio::time::sleep(POLL).await;
             self.adjust();
         }
+    }
+
+    pub(crate) fn held_bytes(&self) -> u64 {
+        self.held_bytes.load(Relaxed)
+    }
+
+    /// Disk space of the metadata without the reserve, as of a few seconds ago.
+    pub(crate) fn metadata_bytes(&self) -> u64 {
+        self.metadata_bytes.load(Relaxed)
     }
 
     /// The metric of the reserve in Prometheus' text format.
@@ -109,11 +125,31 @@ impl MetaReserve {
 fn allocate(path: &Path) -> io::Result<()> {
     let length = i64::try_from(RESERVE_BYTES).map_err(io::Error::other)?;
     let file = File::create(path)?;
-    let taken =
-        fallocate(&file, FallocateFlags::empty(), 0, length).map_err(io::Error::from).and_then(|()| file.sync_all());
-    taken.inspect_err(|_| {
+    let allocated = match fallocate(&file, FallocateFlags::empty(), 0, length) {
+        Ok(()) if Quirks::of(path).fakes_allocation => fill(&file),
+        Err(Errno::EOPNOTSUPP) => fill(&file),
+        allocated => allocated.map_err(io::Error::from),
+    };
+    allocated.and_then(|()| file.sync_all()).inspect_err(|_| {
         let _ = fs::remove_file(path);
     })
+}
+
+/// Takes the space by writing to it, with random bytes because the file system may compress.
+fn fill(mut file: &File) -> io::Result<()> {
+    let mut piece = vec![0; 1 << 20];
+    (0..RESERVE_BYTES >> 20).try_for_each(|_| {
+        rand::fill(&mut piece[..]);
+        file.write_all(&piece)
+    })
+}
+
+/// Disk space of a file, or of everything in a folder.
+fn disk_bytes(path: &Path) -> u64 {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.flatten().map(|entry| disk_bytes(&entry.path())).sum(),
+        Err(_) => fs::metadata(path).map_or(0, |file| file.blocks() * STAT_BLOCK_BYTES),
+    }
 }
 
 #[cfg(test)]

@@ -266,9 +266,28 @@ pub(crate) fn fault_injector(config: &Config, supervisor: SocketAddr) -> Result<
             .because("`--dev-faults` is for `vsd dev` to start its nodes with")
             .hint("start a cluster for labs with `vsd dev --nodes 3`"));
     }
+    // started as /proc/self/exe, it would be listed as `exe`
+    let _ = nix::sys::prctl::set_name(c"vsd");
+    std::thread::spawn(wake_parent_when_terminated);
     let injector = Arc::new(FaultInjector::new(supervisor));
     vs_client::connect::connection::inject_link_faults(injector.clone());
     Ok(injector)
+}
+
+/// A `vsd dev` that is frozen, as by Ctrl-Z, cannot act on SIGTERM or SIGINT, and its nodes would run on.
+fn wake_parent_when_terminated() {
+    use nix::sys::signal::{Signal, kill};
+    const POLL_INTERVAL: Duration = Duration::from_millis(500);
+    const STOP_SIGNALS: u64 = 1 << (Signal::SIGTERM as u32 - 1) | 1 << (Signal::SIGINT as u32 - 1);
+    let parent = nix::unistd::getppid();
+    while let Ok(status) = std::fs::read_to_string(format!("/proc/{parent}/status")) {
+        let pending =
+            status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("ShdPnd:")?.trim(), 16).ok());
+        if pending.is_some_and(|signals| signals & STOP_SIGNALS != 0) {
+            let _ = kill(parent, Signal::SIGCONT);
+        }
+        std::thread::sleep(POLL_INTERVAL);
+    }
 }
 
 /// Whether this process was started by a `vsd dev`.

@@ -97,7 +97,7 @@ pub(super) fn check_room(uploader: &Uploader, more: u64, keep_original: bool) ->
         if full.map_err(|error| Failure::new(ErrorCode::Internal, "cannot check the spool").because(error))? {
             return Err(Failure::new(ErrorCode::NoSpace, "no room for the upload")
                 .because(format!("it would fill the server's disk above {percent} %"))
-                .hint("free some space on the server; `vsctl status` shows its disk"));
+                .hint("free some space; `vsctl df` shows what the trash and purged videos give back, and when"));
         }
     }
     Ok(())

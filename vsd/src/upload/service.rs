@@ -10,7 +10,7 @@ use tonic::{Request, Response, Status, Streaming};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
-    limit::{APPEND_BYTES_MAX, PAGE_ITEMS_MAX},
+    limit::{APPEND_BYTES_MAX, ID_PREFIX_MIN, PAGE_ITEMS_MAX},
 };
 use vs_wire::{
     status_from_failure,
@@ -35,6 +35,8 @@ const PIECES_QUEUED: usize = 4;
 const APPEND_IDLE: Duration = Duration::from_secs(60);
 /// How often a session that receives bytes is renewed.
 const RENEW_INTERVAL: Duration = Duration::from_secs(60);
+/// A slow upload is synced this often, so that its progress shows.
+const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 /// Least time between two messages of a watch.
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// A watch sends a message at least this often, so that a dead connection is noticed.
@@ -203,8 +205,8 @@ impl UploadService {
         let state = self.uploader.meta().read().await?;
         let view = state.view();
         let wanted = text.replace('-', "").to_ascii_lowercase();
-        if wanted.len() < vs_core::limit::ID_PREFIX_MIN {
-            return Err(invalid(format!("`{text}` is too short for an id; give at least 4 characters")));
+        if wanted.len() < ID_PREFIX_MIN {
+            return Err(invalid(format!("`{text}` is too short for an id; give at least {ID_PREFIX_MIN} characters")));
         }
         let mut found = Vec::new();
         let mut after = None;
@@ -278,6 +280,7 @@ async fn write_pieces(
     service.receiving(record.id).await?;
     service.open(&mut guard, record.id).await?;
     let mut renewed = tokio::time::Instant::now();
+    let mut synced_at = renewed;
     let mut expected: Option<u64> = None;
     let mut ended = Ok(());
     while let Some((offset, data)) = queued.recv().await {
@@ -291,10 +294,11 @@ async fn write_pieces(
             break;
         }
         expected = Some(file.written + data.len() as u64);
+        let is_due = synced_at.elapsed() >= SYNC_INTERVAL;
         let wrote = blocking(move || {
             let done = file
                 .append(&data)
-                .and_then(|()| if file.written - file.synced >= SYNC_BYTES { file.sync() } else { Ok(()) });
+                .and_then(|()| if is_due || file.written - file.synced >= SYNC_BYTES { file.sync() } else { Ok(()) });
             Ok((file, done))
         });
         let (file, done) = wrote.await?;
@@ -308,6 +312,7 @@ async fn write_pieces(
             return Err(Failure::new(code, "cannot write to the spool").because(error));
         }
         if at_sync {
+            synced_at = tokio::time::Instant::now();
             live.offset.send_replace(synced);
             let _ = acks.try_send(Ok(v1::AppendResponse { durable_offset: synced }));
             let mut alive = Ok(());

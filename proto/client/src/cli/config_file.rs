@@ -23,7 +23,10 @@ use std::{
 };
 
 use serde::{Deserialize, Deserializer, de::Error as _};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::ClusterId,
+};
 
 use super::{
     choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting},
@@ -44,6 +47,8 @@ pub struct ContextSettings {
     pub endpoints: Option<Vec<String>>,
     #[serde(deserialize_with = "duration")]
     pub timeout: Option<Duration>,
+    /// The cluster that the endpoints of a context have to belong to.
+    pub cluster: Option<ClusterId>,
     pub stale: Option<bool>,
     pub color: Option<ColorWhen>,
     pub output: Option<OutputFormat>,
@@ -58,6 +63,7 @@ impl ContextSettings {
     /// Every key and its meaning.
     pub const KEYS: &[(&str, &str)] = &[
         ("endpoints", "nodes to talk to, a list of HOST:PORT"),
+        ("cluster", "id of the cluster at these endpoints; noted at the first use of a context"),
         ("timeout", "time limit for a whole command, as in 30s"),
         ("stale", "allow stale reads from the answering node"),
         ("color", "auto, always or never"),

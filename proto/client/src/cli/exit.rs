@@ -6,13 +6,16 @@ use std::{
     process::ExitCode,
 };
 
-use clap::{ArgMatches, Command, error::ErrorKind};
+use clap::{
+    ArgMatches, Command,
+    error::{ContextKind, ErrorKind},
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
 
-use super::choice::ColorWhen;
+use super::{choice::ColorWhen, hints::complete_hint};
 
 /// Column at which the error code ends, if the line is short enough.
 const CODE_COLUMN: usize = 81;
@@ -30,7 +33,7 @@ pub fn render_failure(failure: &Failure, color: bool) -> String {
         text.push_str(&format!("  {}\n", sanitize(line)));
     }
     if let Some(hint) = &failure.hint {
-        text.push_str(&format!("{bold}hint:{end} {}\n", sanitize(hint)));
+        text.push_str(&format!("{bold}hint:{end} {}\n", sanitize(&complete_hint(hint))));
     }
     text
 }
@@ -89,6 +92,14 @@ pub fn report_error<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'static)>, 
 /// # Errors
 /// The status to exit with at once.
 pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
+    parse_suggesting(command, |_| None)
+}
+
+/// The same, with the command that people mean by a word that is none.
+///
+/// # Errors
+/// The status to exit with at once.
+pub fn parse_suggesting(command: Command, meant: fn(&str) -> Option<&'static str>) -> Result<ArgMatches, ExitCode> {
     let color = color_from_args(std::env::args_os());
     let choice = match color {
         ColorWhen::Auto => clap::ColorChoice::Auto,
@@ -106,7 +117,15 @@ pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
             exit_code(Exit::Usage)
         }
         _ => {
-            print_failure(&usage_failure(&error, &name), color);
+            let mut failure = usage_failure(&error, &name);
+            let is_top_level = failure.hint == Some(format!("see `{name} --help`"));
+            if is_top_level
+                && let Some(command) =
+                    error.get(ContextKind::InvalidSubcommand).and_then(|word| meant(&word.to_string()))
+            {
+                failure = Failure::new(failure.code, failure.what).hint(format!("try `{command}`"));
+            }
+            print_failure(&failure, color);
             exit_code(Exit::Usage)
         }
     })

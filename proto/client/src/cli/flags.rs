@@ -64,7 +64,9 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
     }
 }
 
-fn is_host_port(addr: &str) -> bool {
+/// Whether the text is a host and a port above 0.
+#[must_use]
+pub fn is_host_port(addr: &str) -> bool {
     let Some((host, port)) = addr.rsplit_once(':') else { return false };
     let host_ok = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
         Some(v6) => v6.parse::<std::net::Ipv6Addr>().is_ok(),

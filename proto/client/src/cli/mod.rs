@@ -5,10 +5,14 @@ pub mod config_file;
 pub mod docs;
 pub(crate) mod exit;
 pub mod flags;
+pub(crate) mod hints;
+pub mod marker;
 pub(crate) mod resolve;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};
 pub use exit::{
-    color_from_args, exit_code, failure_from_chain, parse, print_failure, render_failure, report_error, shutdown_signal,
+    color_from_args, exit_code, failure_from_chain, parse, parse_suggesting, print_failure, render_failure,
+    report_error, shutdown_signal,
 };
+pub use hints::{HintTarget, complete_hint};
 pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, resolve_video};

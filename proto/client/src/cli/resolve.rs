@@ -5,7 +5,9 @@ use std::time::Duration;
 use clap::{ArgMatches, parser::ValueSource};
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::ClusterId,
     limit::{DEFAULT_PORT, PAGE_ITEMS_MAX},
+    text::shell_quote,
 };
 use vs_wire::v1;
 
@@ -13,8 +15,12 @@ use super::{
     choice::{ColorWhen, Origin, Setting},
     config_file::Config,
     flags::{CommonArgs, Program},
+    hints::HintTarget,
 };
-use crate::connect::{channel::Client, failover::FailoverClient};
+use crate::connect::{
+    channel::{Client, expect_cluster},
+    failover::FailoverClient,
+};
 
 /// The name of the newest video.
 pub const LAST_VIDEO: &str = "@last";
@@ -38,15 +44,17 @@ pub async fn resolve_video(
     loop {
         let request = v1::ListVideosRequest {
             consistency: consistency.into(),
-            limit: PAGE_ITEMS_MAX,
+            limit: if page_token.is_empty() { 1 } else { PAGE_ITEMS_MAX },
             page_token,
             statuses: Vec::new(),
+            newest_first: true,
         };
         let ask = |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = cluster.query(deadline, request, ask).await?.value;
         newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
         page_token = page.next_page_token;
-        if page_token.is_empty() {
+        // a cluster that is not upgraded yet lists by id
+        if page.newest_first || page_token.is_empty() {
             break;
         }
     }
@@ -124,6 +132,31 @@ impl ClientConfig {
             color: Setting { value: common.color.unwrap_or_default(), origin: Origin::Default },
             verbose: common.verbose,
         }
+    }
+
+    /// The cluster that the endpoints have to belong to, if they are from the file and it names one beside them.
+    #[must_use]
+    pub fn pinned_cluster(&self) -> Option<ClusterId> {
+        match &self.endpoints.origin {
+            Origin::Context(name) => self.config.contexts().get(name)?.cluster,
+            Origin::File | Origin::Default => {
+                self.config.resolve(None, self.context_name(), |s| s.cluster.map(Some), None).value
+            }
+            Origin::Flag(_) | Origin::Environment(_) => None,
+        }
+    }
+
+    /// Binds this process to the cluster: its calls go to no other one, and neither do the commands in its hints.
+    pub fn bind_process(&self) {
+        self.pinned_cluster().into_iter().for_each(expect_cluster);
+        let endpoints = self.endpoints.value.clone();
+        let flag = match (&self.endpoints.origin, &self.context) {
+            (Origin::Flag(_), _) => Some(("--endpoint", shell_quote(&endpoints.join(",")))),
+            (_, Some(Setting { value, origin: Origin::Flag(_) })) => Some(("--context", value.clone())),
+            _ => None,
+        };
+        let for_both = |(flag, value): (_, String)| ["vsctl", "vsplay"].map(|program| (program, flag, value.clone()));
+        HintTarget { flags: flag.into_iter().flat_map(for_both).collect(), endpoints }.install();
     }
 
     /// The name of the context in use.

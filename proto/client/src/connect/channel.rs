@@ -1,18 +1,22 @@
 //! gRPC channels to a cluster: of several endpoints the first to answer is used.
 
-use std::time::Duration;
+use std::{sync::OnceLock, time::Duration};
 
 use futures::{StreamExt, stream::FuturesUnordered};
 use hyper_util::client::legacy::connect::HttpConnector;
 use tokio::time::{sleep, timeout};
 use tonic::{
     Request, Response, Status,
+    metadata::AsciiMetadataValue,
     service::{Interceptor, interceptor::InterceptedService},
     transport::{Channel, Endpoint},
 };
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::ClusterId,
+};
 use vs_wire::{
-    CallId, MESSAGE_BYTES_MAX, failure_from_status,
+    CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
     v1::{
         admin_client::AdminClient, cluster_client::ClusterClient, fault_client::FaultClient, meta_client::MetaClient,
         supervisor_client::SupervisorClient, upload_client::UploadClient,
@@ -32,6 +36,18 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 
+/// Programs replace it where they know of a real library.
+pub(crate) const UNREACHABLE_HINT: &str = "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
+
+static EXPECTED_CLUSTER: OnceLock<AsciiMetadataValue> = OnceLock::new();
+
+/// From now on nodes of other clusters refuse all calls of this process. The first id counts.
+pub fn expect_cluster(cluster: ClusterId) {
+    if let Ok(id) = cluster.to_string().parse() {
+        let _ = EXPECTED_CLUSTER.set(id);
+    }
+}
+
 /// A connection to one node of a cluster, cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Client {
@@ -43,12 +59,15 @@ pub struct Client {
 /// A channel that adds the id of a client session's call to its requests.
 pub type SessionChannel = InterceptedService<Channel, CallIdInterceptor>;
 
-/// Adds the id of a client session's call to the request.
+/// Adds the expected cluster and the id of a client session's call to the request.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CallIdInterceptor(Option<CallId>);
 
 impl Interceptor for CallIdInterceptor {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+        if let Some(cluster) = EXPECTED_CLUSTER.get() {
+            request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
+        }
         if let Some(call_id) = self.0 {
             call_id.write_to(request.metadata_mut());
         }
@@ -95,7 +114,7 @@ impl Client {
         if connected.is_err() {
             failure.why.push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
         }
-        Err(failure.hint("start one with `vsd dev`, or name another with `--endpoint HOST:PORT`"))
+        Err(failure.hint(UNREACHABLE_HINT))
     }
 
     async fn connect_one(addr: &str) -> Result<Self, String> {

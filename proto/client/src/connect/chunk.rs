@@ -28,6 +28,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const BODY_TIMEOUT: Duration = Duration::from_secs(90);
 /// Idle connections kept for each node.
 const IDLE_CONNECTIONS_MAX: usize = 16;
+/// How long they are kept: well below the time after which a node closes them.
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The sender's log index: garbage collection spares a chunk that somebody with a newer index has put.
 pub const INDEX_HEADER: &str = "vs-index";
 /// The node that the chunk is for. Another one may have its address by now.
@@ -93,7 +95,7 @@ impl ChunkClient {
         connector.set_local_address(ip);
         let http = HttpClient::builder(TokioExecutor::new())
             .pool_timer(TokioTimer::new())
-            .pool_idle_timeout(Duration::from_secs(30))
+            .pool_idle_timeout(IDLE_TIMEOUT)
             .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
             .build(Connector::new(connector, CONNECT_TIMEOUT));
         Self { http }

@@ -100,6 +100,12 @@ impl FailoverClient {
         })
     }
 
+    /// Whether any node has accepted a connection.
+    #[must_use]
+    pub fn has_connected(&self) -> bool {
+        self.lock(|inner| inner.client.is_some())
+    }
+
     /// Adds nodes of the same cluster, to ask when no other one answers.
     pub fn add_endpoints(&self, addrs: impl IntoIterator<Item = String>) {
         self.lock(|inner| {
@@ -230,7 +236,8 @@ impl CallFailures {
             ErrorCode::Unreachable => CallError::Disconnected,
             code => CallError::Answered(code),
         };
-        if error == CallError::Answered(ErrorCode::NoQuorum) {
+        // a node of the right cluster says more than one of another
+        if error.is_outside_quorum() && (self.no_quorum.is_none() || failure.code == ErrorCode::NoQuorum) {
             self.no_quorum = Some(failure.clone());
         }
         self.may_have_applied |= error.may_have_applied();

@@ -3,7 +3,7 @@
 //! Invariants:
 //! - Only transient errors are retried: a broken connection, a timeout, and answers that say so.
 //! - A round asks every known endpoint. The one that failed is asked twice, unless it timed out or has no quorum.
-//! - `NoQuorum` is final when all reachable endpoints report it.
+//! - `NoQuorum` and `OtherCluster` are final when all reachable endpoints report one of them.
 
 use std::time::Duration;
 
@@ -67,6 +67,12 @@ impl CallError {
         }
     }
 
+    /// Whether the node cannot answer for the cluster, and another one may.
+    #[must_use]
+    pub fn is_outside_quorum(self) -> bool {
+        matches!(self, Self::Answered(ErrorCode::NoQuorum | ErrorCode::OtherCluster))
+    }
+
     /// Whether a change may have been applied.
     #[must_use]
     pub fn may_have_applied(self) -> bool {
@@ -91,7 +97,7 @@ impl RetryState {
     pub fn on_failure(&mut self, addr: &str, error: CallError, leader: Option<&str>, jitter: f64) -> RetryAction {
         self.has_connected = true;
         let earlier = self.endpoint(addr).last_error.replace(error);
-        if !error.is_transient() {
+        if !error.is_transient() && !error.is_outside_quorum() {
             return RetryAction::GiveUp;
         }
         if let Some(leader) = leader.filter(|leader| *leader != addr)
@@ -99,7 +105,7 @@ impl RetryState {
         {
             return RetryAction::AnyNode { addrs: vec![leader.to_owned()], wait: Duration::ZERO };
         }
-        let ask_again = !matches!(error, CallError::TimedOut | CallError::Answered(ErrorCode::NoQuorum));
+        let ask_again = error != CallError::TimedOut && !error.is_outside_quorum();
         if ask_again && earlier.is_none() {
             return RetryAction::SameNode { wait: self.wait(jitter) };
         }
@@ -120,7 +126,7 @@ impl RetryState {
         if !addrs.is_empty() {
             return RetryAction::AnyNode { addrs, wait: Duration::ZERO };
         }
-        let no_quorum = |error: Option<CallError>| error == Some(CallError::Answered(ErrorCode::NoQuorum));
+        let no_quorum = |error: Option<CallError>| error.is_some_and(CallError::is_outside_quorum);
         let is_unreachable =
             |error: Option<CallError>| matches!(error, Some(CallError::Disconnected | CallError::TimedOut));
         let mut errors = self.endpoints.iter().map(|endpoint| endpoint.last_error);

@@ -17,6 +17,7 @@ use std::{
 
 use clap::Args;
 use nix::fcntl::Flock;
+use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{AssetId, NodeId},
@@ -35,6 +36,7 @@ use vsd_core::{
     },
 };
 
+use super::file_owner::FileOwner;
 use super::stopped_node::{ChunkDir, NodeArgs, chunk_dirs, lock_dir, write_fsck_marker};
 use crate::{
     join::data_dir,
@@ -69,13 +71,14 @@ pub(crate) fn main(args: &FsckArgs) -> Result<Exit, Failure> {
     let report = run_fsck(args)?;
     print(&if args.json { report.json()? } else { report.text() })?;
     if !args.json {
-        report.hints().iter().for_each(|hint| eprintln!("hint: {hint}"));
+        report.hints().iter().for_each(|hint| eprintln!("hint: {}", complete_hint(hint)));
     }
     Ok(if report.needs_attention() { Exit::Failed } else { Exit::Ok })
 }
 
 fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     let config = args.node.config()?;
+    let _owner = args.fix.then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
     let identity = data_dir::load_identity(root)?;
     let _lock = lock(root, args.fix)?;

@@ -49,6 +49,8 @@ impl DevNode {
         let failed = |error: std::io::Error| Failure::new(ErrorCode::Internal, "vsd cannot be started").because(error);
         // this very program, even if its file has been replaced
         let mut command = Command::new("/proc/self/exe");
+        // under its usual name, for `ps` and `pkill -f`
+        command.arg0("vsd");
         command.args(["serve", "--listen", &self.addr, "--data-dir"]).arg(&self.dir).stdin(Stdio::null());
         command.args(["--dev-faults", &self.supervisor.to_string()]);
         match &self.join {

@@ -1,0 +1,48 @@
+//! The marker of a node: a file outside its data directory that says which library is in there.
+//!
+//! `vsd` writes it, and tells a lost library from a new one by it. Clients read it to say how the node is started.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+use serde::{Deserialize, Serialize};
+use vs_core::id::ClusterId;
+
+use super::config_file::state_dir;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeMarker {
+    pub cluster: ClusterId,
+    pub data_dir: String,
+    /// Where this node listens.
+    pub addr: String,
+    /// Addresses of the other nodes.
+    pub members: Vec<String>,
+    /// The command that starts the node.
+    pub start: String,
+}
+
+impl NodeMarker {
+    /// Where the nodes of this user keep their markers, unless `node.marker_dir` is set.
+    #[must_use]
+    pub fn default_dir() -> Option<PathBuf> {
+        Some(state_dir().ok()?.join("nodes"))
+    }
+
+    /// None if the file is missing or damaged.
+    #[must_use]
+    pub fn read(path: &Path) -> Option<Self> {
+        toml::from_str(&fs::read_to_string(path).ok()?).ok()
+    }
+
+    /// The node of this user that listened last at one of these addresses.
+    pub(super) fn listening_at(addrs: &[String]) -> Option<Self> {
+        let mut files: Vec<_> = fs::read_dir(Self::default_dir()?).ok()?.flatten().collect();
+        files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
+        let on_loopback = |addr: &str| addr.replace("0.0.0.0", "127.0.0.1").replace("localhost", "127.0.0.1");
+        let mut markers = files.iter().rev().filter_map(|file| Self::read(&file.path()));
+        markers.find(|marker| addrs.iter().any(|addr| on_loopback(addr) == on_loopback(&marker.addr)))
+    }
+}

@@ -1,0 +1,93 @@
+//! The flags that configure a node, and their way into the commands of hints.
+
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+};
+
+use clap::Args;
+use vs_client::cli::{HintTarget, flags::is_host_port};
+use vs_core::{
+    error::Failure,
+    text::{shell_quote, shell_quote_path},
+};
+
+use crate::config::{Config, ConfigSources, NodeConfig, environment};
+
+/// Commands that take all of [`ConfigFlags`].
+const NODE_COMMANDS: [&str; 3] = ["vsd serve", "vsd init", "vsd rejoin"];
+/// Commands that take `--config` and `--data-dir`.
+const STOPPED_NODE_COMMANDS: [&str; 5] =
+    ["vsd fsck", "vsd recover", "vsd snapshot save", "vsd inspect chunk", "vsd inspect superblock"];
+
+#[derive(Debug, Args)]
+pub(crate) struct ConfigFlags {
+    /// Configuration file
+    #[arg(long, value_name = "FILE", env = "VSD_CONFIG")]
+    config: Option<PathBuf>,
+    /// Roles of this node: metadata, storage, uploader
+    #[arg(long = "role", value_name = "LIST", value_delimiter = ',')]
+    roles: Vec<String>,
+    /// Where metadata and chunks are stored
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Address and port to listen on
+    #[arg(long, value_name = "ADDR")]
+    listen: Option<SocketAddr>,
+    /// Address that other nodes use for this one
+    #[arg(long, value_name = "ADDR")]
+    advertise: Option<String>,
+    /// Failure domain
+    #[arg(long, value_name = "Z")]
+    zone: Option<String>,
+    /// Allow other addresses than loopback, without encryption
+    #[arg(long)]
+    insecure: bool,
+    /// Set any other key of the configuration
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = key_value)]
+    set: Vec<(String, String)>,
+}
+
+impl ConfigFlags {
+    pub(crate) fn load(&self) -> Result<Config, Failure> {
+        let mut overrides = self.set.clone();
+        let mut flag = |key: &str, value: Option<String>| overrides.extend(value.map(|value| (key.to_owned(), value)));
+        flag("node.roles", (!self.roles.is_empty()).then(|| self.roles.join(",")));
+        flag("node.data_dir", self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned()));
+        flag("node.listen", self.listen.map(|addr| addr.to_string()));
+        flag("node.advertise", self.advertise.clone());
+        flag("node.zone", self.zone.clone());
+        flag("node.insecure", self.insecure.then(|| "true".to_owned()));
+        load_config(&ConfigSources { file: self.config.clone(), environment: environment(), overrides })
+    }
+}
+
+/// Loads the configuration. From then on the commands in hints name the same node.
+pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
+    let config = Config::load(sources)?;
+    let absolute = |path: &Path| shell_quote_path(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
+    let given = sources.overrides.iter().map(|(key, value)| match key.as_str() {
+        "node.data_dir" => ("--data-dir", absolute(&config.node.data_dir)),
+        "node.listen" => ("--listen", shell_quote(value)),
+        _ => ("--set", shell_quote(&format!("{key}={value}"))),
+    });
+    let mut target = HintTarget::default();
+    for (flag, value) in sources.file.iter().map(|file| ("--config", absolute(file))).chain(given) {
+        let stopped = STOPPED_NODE_COMMANDS.into_iter().filter(|_| matches!(flag, "--config" | "--data-dir"));
+        target.flags.extend(NODE_COMMANDS.into_iter().chain(stopped).map(|command| (command, flag, value.clone())));
+    }
+    if config.node.listen != NodeConfig::default().listen {
+        target.flags.push(("vsctl", "--endpoint", shell_quote(&config.node.advertised_addr())));
+    }
+    target.install();
+    Ok(config)
+}
+
+pub(crate) fn host_port(text: &str) -> Result<String, String> {
+    if is_host_port(text) { Ok(text.to_owned()) } else { Err("write it as HOST:PORT".to_owned()) }
+}
+
+fn key_value(text: &str) -> Result<(String, String), String> {
+    let (key, value) = text.split_once('=').ok_or("write it as KEY=VALUE")?;
+    Ok((key.to_owned(), value.to_owned()))
+}

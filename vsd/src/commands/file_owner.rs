@@ -1,0 +1,85 @@
+//! Files that root creates in a node's directories go to the user that the node runs as.
+
+use std::{
+    fs, io,
+    os::unix::fs::{MetadataExt, lchown},
+    path::{Path, PathBuf},
+};
+
+use nix::unistd::{User, geteuid};
+use vs_client::cli::marker::NodeMarker;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::config::Config;
+
+/// Changes the owner when it is dropped, however the command ends.
+#[derive(Debug)]
+pub(super) struct FileOwner {
+    uid: u32,
+    gid: u32,
+    data_dir: PathBuf,
+    chunk_dirs: Vec<PathBuf>,
+    marker_dir: PathBuf,
+}
+
+impl FileOwner {
+    /// The owner of the data directory; none unless root works in that of another user.
+    pub(super) fn of_data_dir(config: &Config) -> Option<Self> {
+        let dir = fs::metadata(&config.node.data_dir).ok()?;
+        Self::new(config, dir.uid(), dir.gid())
+    }
+
+    pub(super) fn named(config: &Config, name: &str) -> Result<Option<Self>, Failure> {
+        let user = User::from_name(name).ok().flatten().ok_or_else(|| {
+            Failure::new(ErrorCode::Config, format!("there is no user {name}"))
+                .hint(format!("sudo useradd --system {name}"))
+        })?;
+        if !geteuid().is_root() && geteuid() != user.uid {
+            return Err(Failure::new(ErrorCode::Denied, format!("only root can give files to {name}"))
+                .hint(format!("sudo vsd init --user {name}")));
+        }
+        Ok(Self::new(config, user.uid.as_raw(), user.gid.as_raw()))
+    }
+
+    fn new(config: &Config, uid: u32, gid: u32) -> Option<Self> {
+        let (data_dir, marker_dir) = (config.node.data_dir.clone(), config.node.marker_dir.clone());
+        (geteuid().is_root() && uid != 0).then(|| Self {
+            uid,
+            gid,
+            data_dir,
+            chunk_dirs: config.chunk_dirs(),
+            marker_dir,
+        })
+    }
+
+    /// Gives away a directory and what root owns in it. Links in it are not followed.
+    fn give(&self, path: &Path) -> io::Result<()> {
+        let file = fs::symlink_metadata(path)?;
+        if file.uid() == 0 {
+            lchown(path, Some(self.uid), Some(self.gid))?;
+        }
+        if file.is_dir() { entries(path).try_for_each(|entry| self.give(&entry)) } else { Ok(()) }
+    }
+}
+
+impl Drop for FileOwner {
+    fn drop(&mut self) {
+        // a mistyped path must not give other files away
+        if !self.data_dir.join("node.toml").exists() {
+            return;
+        }
+        let chunk_dirs =
+            self.chunk_dirs.iter().filter(|dir| dir.join("dir.toml").exists() || entries(dir).count() == 0);
+        let markers = Some(&self.marker_dir).filter(|dir| entries(dir).all(|file| NodeMarker::read(&file).is_some()));
+        for dir in chunk_dirs.chain(markers).chain([&self.data_dir]).flat_map(fs::canonicalize) {
+            if let Err(error) = self.give(&dir) {
+                eprintln!("warning: {error}; run `chown -R {}:{} {}`", self.uid, self.gid, dir.display());
+            }
+        }
+    }
+}
+
+fn entries(dir: &Path) -> impl Iterator<Item = PathBuf> {
+    let all = fs::read_dir(dir).into_iter().flatten().flatten();
+    all.filter(|entry| entry.file_name() != "lost+found").map(|entry| entry.path())
+}

@@ -1,0 +1,110 @@
+//! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd serve` needs no flags for them.
+
+use std::time::Duration;
+
+use clap::Args;
+use vs_client::cli::complete_hint;
+use vs_core::error::{ErrorCode, Failure};
+
+use super::{
+    config_flags::{ConfigFlags, host_port},
+    file_owner::FileOwner,
+};
+use crate::{
+    join::{
+        admission::{Seeds, join_cluster, rejoin_cluster},
+        data_dir::{self, DataDir, InitMode},
+        first_start::{StartMode, open_data_dir, owner_of_chunks},
+        marker::MarkerFile,
+    },
+    system::print,
+};
+
+/// How long a person waits for the cluster to admit the node.
+const ADMISSION_TIMEOUT: Duration = Duration::from_secs(20);
+
+#[derive(Debug, Args)]
+pub(crate) struct InitArgs {
+    /// Join the cluster of these nodes instead of beginning a library
+    #[arg(long, value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
+    join: Vec<String>,
+    /// Begin a library although another one was in the data directory
+    #[arg(long, conflicts_with = "join")]
+    new: bool,
+    /// Give the directories to this user, whom the service runs as
+    #[arg(long, value_name = "NAME")]
+    user: Option<String>,
+    #[command(flatten)]
+    flags: ConfigFlags,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RejoinArgs {
+    /// Nodes of its cluster [default: those that it knew]
+    #[arg(value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
+    members: Vec<String>,
+    #[command(flatten)]
+    flags: ConfigFlags,
+}
+
+#[tokio::main(flavor = "current_thread")]
+pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
+    let config = args.flags.load()?;
+    let owner = match &args.user {
+        Some(name) => FileOwner::named(&config, name)?,
+        None => FileOwner::of_data_dir(&config),
+    };
+    let (root, marker) = (&config.node.data_dir, MarkerFile::of(&config));
+    if !data_dir::is_unused(root)? {
+        let known = data_dir::load_identity(root)?;
+        let what = format!("{} holds {} of cluster {} already", root.display(), known.node, known.cluster.short());
+        if args.new || !args.join.is_empty() {
+            return Err(
+                Failure::new(ErrorCode::Conflict, what).hint("start it with `vsd serve`, or name an empty directory")
+            );
+        }
+        return report(&what, owner.is_some());
+    }
+    let mode = match args.join.is_empty() {
+        true => StartMode::Bootstrap { is_old_given_up: args.new },
+        false => StartMode::Join(args.join.clone()),
+    };
+    let mut data = open_data_dir(&config, &mode, marker.as_ref()).await?;
+    admitted_in_time(&args.join, join_cluster(&mut data, &config, &args.join)).await?;
+    let (node, cluster) = (data.identity.node, data.identity.cluster);
+    marker.inspect(|marker| marker.write(cluster, args.join.clone()));
+    report(&format!("✓ {} is {node} of cluster {}", root.display(), cluster.short()), owner.is_some())
+}
+
+#[tokio::main(flavor = "current_thread")]
+pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
+    let config = args.flags.load()?;
+    let owner = FileOwner::of_data_dir(&config);
+    let root = &config.node.data_dir;
+    let mut data = match owner_of_chunks(&config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
+        Some((cluster, node)) => DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?,
+        None => data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?,
+    };
+    let members =
+        [args.members.clone(), MarkerFile::of(&config).map(|marker| marker.members()).unwrap_or_default()].concat();
+    let previous = data.identity.node;
+    admitted_in_time(&members, rejoin_cluster(&mut data, &config, &members)).await?;
+    report(&format!("✓ {previous} is {} now, with its chunks", data.identity.node), owner.is_some())
+}
+
+async fn admitted_in_time(
+    members: &[String],
+    admission: impl Future<Output = Result<Seeds, Failure>>,
+) -> Result<Seeds, Failure> {
+    tokio::time::timeout(ADMISSION_TIMEOUT, admission).await.unwrap_or_else(|_| {
+        let members = members.join(",");
+        Err(Failure::new(ErrorCode::Unreachable, format!("no cluster at {members} has admitted this node"))
+            .because("it does not answer, or has no quorum; the same command can be repeated")
+            .hint(format!("vsctl status --endpoint {members}")))
+    })
+}
+
+fn report(done: &str, is_service: bool) -> Result<(), Failure> {
+    let start = if is_service { "systemctl enable --now vsd".to_owned() } else { complete_hint("vsd serve") };
+    print(&format!("{done}\n  start it: {start}\n"))
+}

@@ -1,0 +1,111 @@
+//! Checks of values that their types cannot express.
+
+use std::{net::SocketAddr, time::Duration};
+
+use tracing_subscriber::{EnvFilter, filter::LevelFilter};
+use vs_client::cli::flags::is_host_port;
+use vsd_core::{
+    maintenance::SCRUB_DEADLINE_MS,
+    meta::table::{Role, dirs::DIRS_MAX, nodes::NODE_TEXT_CHARS_MAX},
+};
+
+use super::{
+    keys::{Config, NodeConfig, StorageConfig},
+    units::ByteSize,
+};
+
+/// Lowest rate of maintenance, in bytes per second: below it a single chunk takes longer than a minute.
+const MAINTENANCE_RATE_MIN: u64 = 64 << 10;
+/// Crates whose name alone is a log filter.
+const LOG_TARGETS: &[&str] = &["vsd", "vsd_core", "vs_client", "openraft", "tonic", "hyper", "hyper_util", "h2"];
+
+/// Every key with a wrong value, and why it is wrong.
+pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
+    let Config { node, log, metadata, storage, upload, media } = config;
+    let mut found = Findings::default();
+    found.check_node(node);
+    found.check_log_level(&log.level);
+    found.require(metadata.snapshot_entries >= 100, "metadata.snapshot_entries", "must be at least 100");
+    found.check_storage(storage);
+    found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
+    let is_below = upload.spool_full_percent <= storage.full_percent;
+    found.require(is_below, "upload.spool_full_percent", "must not be above storage.full_percent");
+    let why = format!("{} is not between 1 and 64", upload.concurrency);
+    found.require((1..=64).contains(&upload.concurrency), "upload.concurrency", why);
+    found.require(media.memory_max.0 >= 256 << 20, "media.memory_max", "must be at least 256MiB");
+    let is_within = (Duration::from_secs(1)..=media.timeout.0).contains(&media.stall_timeout.0);
+    found.require(is_within, "media.stall_timeout", "must be at least 1s and not above media.timeout");
+    for (key, path) in
+        [("node.data_dir", &node.data_dir), ("media.ffmpeg", &media.ffmpeg), ("media.ffprobe", &media.ffprobe)]
+    {
+        found.require(!path.as_os_str().is_empty(), key, "is empty");
+    }
+    found.0
+}
+
+#[derive(Default)]
+struct Findings(Vec<(&'static str, String)>);
+
+impl Findings {
+    fn require(&mut self, holds: bool, key: &'static str, why: impl Into<String>) {
+        if !holds {
+            self.0.push((key, why.into()));
+        }
+    }
+
+    fn check_percent(&mut self, key: &'static str, value: u8) {
+        self.require((1..=99).contains(&value), key, format!("{value} is not between 1 and 99"));
+    }
+
+    fn check_node(&mut self, node: &NodeConfig) {
+        let NodeConfig { listen, advertise, .. } = node;
+        let has_roles = [Role::Storage, Role::Uploader].iter().all(|role| node.roles.contains(role));
+        self.require(has_roles, "node.roles", "every node needs storage and uploader in this release");
+        let why = format!(
+            "refusing to listen on {listen}: connections have no encryption and no authentication; set node.insecure \
+             (or `--insecure`) if you trust the network"
+        );
+        self.require(listen.ip().is_loopback() || node.insecure, "node.listen", why);
+        let why = format!("`{advertise}` is not HOST:PORT, as in 10.0.0.11:{}", listen.port());
+        self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);
+        let addr = node.advertised_addr();
+        let why = format!("other nodes cannot connect to {addr}: set node.advertise (or `--advertise HOST:PORT`)");
+        self.require(!addr.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_unspecified()), "node.advertise", why);
+        for (key, text) in [("node.zone", &node.zone), ("node.advertise", advertise)] {
+            let why = format!("is longer than {NODE_TEXT_CHARS_MAX} characters");
+            self.require(text.chars().count() <= NODE_TEXT_CHARS_MAX, key, why);
+        }
+        let is_inside = !node.marker_dir.as_os_str().is_empty() && node.marker_dir.starts_with(&node.data_dir);
+        self.require(!is_inside, "node.marker_dir", "must be outside node.data_dir, best on another disk");
+    }
+
+    fn check_log_level(&mut self, filter: &str) {
+        // the filter takes any other word for the name of a crate, and then logs nothing else
+        let is_meant = |part: &str| {
+            part.parse::<LevelFilter>().is_ok() || part.contains(['=', ':', '[']) || LOG_TARGETS.contains(&part)
+        };
+        let is_valid = !filter.is_empty() && filter.split(',').all(is_meant) && EnvFilter::try_new(filter).is_ok();
+        let why = format!("`{filter}` is not error, warn, info, debug, trace or a list like info,vsd::upload=debug");
+        self.require(is_valid, "log.level", why);
+    }
+
+    fn check_storage(&mut self, storage: &StorageConfig) {
+        self.require(storage.dirs.len() <= DIRS_MAX, "storage.dirs", format!("more than {DIRS_MAX} directories"));
+        for (nth, dir) in storage.dirs.iter().enumerate() {
+            let shown = dir.display();
+            self.require(dir.is_absolute(), "storage.dirs", format!("{shown} is not an absolute path"));
+            self.require(!storage.dirs[..nth].contains(dir), "storage.dirs", format!("{shown} is named twice"));
+        }
+        self.check_percent("storage.full_percent", storage.full_percent);
+        self.check_percent("storage.warn_percent", storage.warn_percent);
+        self.check_percent("storage.compact_garbage_percent", storage.compact_garbage_percent);
+        for (key, rate) in [("storage.scrub_rate", storage.scrub_rate), ("storage.compact_rate", storage.compact_rate)]
+        {
+            let why = format!("must be at least {}/s", ByteSize(MAINTENANCE_RATE_MIN));
+            self.require(rate.0 >= MAINTENANCE_RATE_MIN, key, why);
+        }
+        let intervals = Duration::from_secs(60)..=Duration::from_millis(SCRUB_DEADLINE_MS);
+        let why = "must be at least 1min and at most 30d";
+        self.require(intervals.contains(&storage.scrub_interval.0), "storage.scrub_interval", why);
+    }
+}

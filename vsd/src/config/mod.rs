@@ -1,0 +1,16 @@
+//! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and flags.
+//!
+//! Invariants:
+//! - Every key has a default, an environment twin `VSD_SECTION_KEY`, and a line in `config/vsd.toml` (a test holds them equal).
+//! - Unknown keys, wrong units and impossible values are errors that name where they stand.
+
+mod check;
+mod keys;
+mod load;
+mod units;
+
+pub(crate) use keys::node_spec;
+pub use keys::{Config, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig, StorageConfig, UploadConfig};
+pub(crate) use load::environment;
+pub use load::{ConfigSources, env_var_name};
+pub use units::{ByteRate, ByteSize, HumanDuration};

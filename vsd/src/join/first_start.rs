@@ -1,0 +1,76 @@
+//! What becomes of an empty data directory: a new library, a new member, or an error.
+
+use uuid::Uuid;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{ClusterId, NodeId},
+};
+use vsd_core::meta::table::Role;
+
+use super::{
+    data_dir::{self, DataDir, InitMode, NodeStage},
+    marker::MarkerFile,
+};
+use crate::{config::Config, storage::identity::DirIdentity};
+
+/// How a node starts that has nothing yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum StartMode {
+    /// As the first of a cluster. `is_old_given_up`: also where a library was before.
+    Bootstrap { is_old_given_up: bool },
+    /// By joining the cluster that one of these nodes is a member of.
+    Join(Vec<String>),
+    /// Not at all: it must have data.
+    Existing,
+}
+
+impl StartMode {
+    pub(crate) fn members(&self) -> &[String] {
+        if let Self::Join(members) = self { members } else { &[] }
+    }
+}
+
+/// Locks the data directory, and initializes it if it is empty and may be.
+pub(crate) async fn open_data_dir(
+    config: &Config,
+    mode: &StartMode,
+    marker: Option<&MarkerFile>,
+) -> Result<DataDir, Failure> {
+    let root = &config.node.data_dir;
+    if data_dir::is_unused(root)? {
+        check_chunks_unowned(config)?;
+        match (marker, mode) {
+            (Some(marker), StartMode::Existing) => marker.check_no_library(false).await?,
+            (Some(marker), StartMode::Bootstrap { is_old_given_up }) => {
+                marker.check_no_library(*is_old_given_up).await?
+            }
+            _ => {}
+        }
+    }
+    let init = match mode {
+        StartMode::Bootstrap { .. } => InitMode::Bootstrap(ClusterId::from_random(rand::random())),
+        StartMode::Join(_) => InitMode::Join(Uuid::from_bytes(rand::random())),
+        StartMode::Existing => InitMode::Refuse,
+    };
+    let data = DataDir::open(root, init, &config.node.listen.to_string())?;
+    if data.identity.stage == NodeStage::Bootstrapping && !config.node.roles.contains(&Role::Metadata) {
+        return Err(Failure::new(ErrorCode::Config, "the first node of a cluster needs the role `metadata`"));
+    }
+    Ok(data)
+}
+
+/// The node that all directories of `storage.dirs` belong to.
+pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
+    let owner =
+        |dir: &std::path::PathBuf| DirIdentity::read(dir).ok()?.map(|identity| (identity.cluster, identity.node));
+    let first = owner(config.storage.dirs.first()?)?;
+    config.storage.dirs.iter().all(|dir| owner(dir) == Some(first)).then_some(first)
+}
+
+/// Refuses a new node whose disks all belong to a node: that one has lost its data directory.
+fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
+    let Some((cluster, node)) = owner_of_chunks(config) else { return Ok(()) };
+    Err(Failure::new(ErrorCode::DataDir, format!("there is no node in {}", config.node.data_dir.display()))
+        .because(format!("every directory of storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"))
+        .hint("mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin HOST:PORT`"))
+}

@@ -1,0 +1,144 @@
+//! Keeps the node's marker, and checks by it that an empty data directory is not a lost library.
+
+use std::{
+    io,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use futures::future::join_all;
+use vs_client::{
+    cli::{complete_hint, marker::NodeMarker},
+    connect::{Client, channel::call},
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::ClusterId,
+    limit::PAGE_ITEMS_MAX,
+    text::shell_quote_path,
+};
+use vs_wire::v1;
+
+use crate::{
+    config::Config,
+    meta::handle::Meta,
+    storage::identity::{create_dir_synced, write_atomically},
+};
+
+/// How long a former member may take to say which cluster it is of.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+/// How often the marker is compared with the list of nodes.
+const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The marker of one data directory.
+#[derive(Clone, Debug)]
+pub(crate) struct MarkerFile {
+    dir: PathBuf,
+    name: String,
+    data_dir: PathBuf,
+    listen: String,
+}
+
+impl MarkerFile {
+    /// None without `node.marker_dir` and without a home directory.
+    pub(crate) fn of(config: &Config) -> Option<Self> {
+        let named = Some(config.node.marker_dir.clone()).filter(|dir| !dir.as_os_str().is_empty());
+        // links are not followed: their target may be the disk that is missing
+        let data_dir: PathBuf = std::path::absolute(&config.node.data_dir).ok()?.components().collect();
+        let name = format!("{:016x}.toml", Hash::of(data_dir.as_os_str().as_encoded_bytes()).leading_u64());
+        Some(Self {
+            dir: named.or_else(NodeMarker::default_dir)?,
+            name,
+            data_dir,
+            listen: config.node.listen.to_string(),
+        })
+    }
+
+    fn path(&self) -> PathBuf {
+        self.dir.join(&self.name)
+    }
+
+    /// Addresses of the other nodes when this one last ran.
+    pub(crate) fn members(&self) -> Vec<String> {
+        NodeMarker::read(&self.path()).map(|marker| marker.members).unwrap_or_default()
+    }
+
+    /// A node without a marker works, so a failure is only logged.
+    pub(crate) fn write(&self, cluster: ClusterId, members: Vec<String>) {
+        let (data_dir, addr) = (self.data_dir.display().to_string(), self.listen.clone());
+        let marker = NodeMarker { cluster, data_dir, addr, members, start: complete_hint("vsd serve") };
+        let write = || {
+            create_dir_synced(&self.dir)?;
+            write_atomically(&self.dir, &self.name, &toml::to_string(&marker).map_err(io::Error::other)?)
+        };
+        if let Err(error) = write() {
+            tracing::warn!(path = %self.path().display(), %error, "cannot write the marker; set node.marker_dir");
+        }
+    }
+
+    /// Writes the marker, and again whenever the other nodes change.
+    pub(crate) fn keep_updated(self, cluster: ClusterId, meta: Meta) {
+        let mut written = None;
+        let mut update = move || {
+            if let Ok(nodes) = meta.stale().state.view().nodes(None, PAGE_ITEMS_MAX) {
+                let others = nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
+                let members: Vec<_> = others.map(|node| node.spec.addr).collect();
+                if written.replace(members.clone()).as_ref() != Some(&members) {
+                    tokio::task::block_in_place(|| self.write(cluster, members));
+                }
+            }
+        };
+        update();
+        tokio::spawn(async move {
+            loop {
+                tokio::time::sleep(UPDATE_INTERVAL).await;
+                update();
+            }
+        });
+    }
+
+    /// For an empty data directory: refuses it if a library was there. `is_given_up` overrules that, unless other nodes
+    /// of that library run.
+    pub(crate) async fn check_no_library(&self, is_given_up: bool) -> Result<(), Failure> {
+        let path = self.path();
+        if !path.exists() {
+            return Ok(());
+        }
+        let lost = Failure::new(ErrorCode::DataDir, format!("the library in {} is missing", self.data_dir.display()));
+        let lost = lost.because("the directory is empty: is its disk mounted?");
+        let marker = NodeMarker::read(&path);
+        if let Some(marker) = &marker
+            && let Some(member) = living_member(marker).await
+        {
+            return Err(lost
+                .because(format!("its cluster {} still runs, at {member}", marker.cluster.short()))
+                .because(format!("to begin a second, separate library here: rm {}", shell_quote_path(&path)))
+                .hint(join_hint(member)));
+        }
+        if is_given_up { Ok(()) } else { Err(explain_loss(lost, &path, marker)) }
+    }
+}
+
+fn join_hint(members: &str) -> String {
+    format!("mount the disk; if it is lost, join as a new node with `vsd init --join {members}`")
+}
+
+fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failure {
+    let held = marker.as_ref().map_or("a library".to_owned(), |marker| format!("cluster {}", marker.cluster.short()));
+    let lost = lost.because(format!("{} says that it held {held}; nothing was changed", path.display()));
+    match marker.filter(|marker| !marker.members.is_empty()) {
+        Some(marker) => lost.because("`--new` begins an empty library").hint(join_hint(&marker.members.join(","))),
+        None => lost.hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
+    }
+}
+
+async fn living_member(marker: &NodeMarker) -> Option<&String> {
+    let cluster_at = async |addr: &String| {
+        let client = Client::connect(std::slice::from_ref(addr), PROBE_TIMEOUT).await.ok()?;
+        let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
+        call(PROBE_TIMEOUT, client.admin().status(request)).await.ok()?.cluster_id.parse().ok()
+    };
+    let clusters = join_all(marker.members.iter().map(cluster_at)).await;
+    marker.members.iter().zip(clusters).find(|(_, cluster)| *cluster == Some(marker.cluster)).map(|(addr, _)| addr)
+}

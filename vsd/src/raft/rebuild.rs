@@ -1,0 +1,64 @@
+//! Rebuilds a damaged state. All of it follows from the last snapshot and the log, which are synced.
+
+use std::{
+    fs::{self, File},
+    io,
+    path::Path,
+};
+
+use super::{
+    database::{OpenError, sync_dir},
+    generation::{OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists, write_pointer},
+    log::OfflineLog,
+    snapshot_file,
+    types::LogId,
+};
+
+/// Where the damaged database is kept until the next one is damaged.
+const DAMAGED: &str = "damaged";
+
+/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or an empty one. Raft then
+/// applies the log again. A damaged log is left to those who open it.
+pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
+    let root = dir.join("state");
+    let Some(log) = OfflineLog::read(&dir.join("raft")).ok().filter(|log| log.last.is_some()) else { return Ok(()) };
+    let why = match OfflineState::open(&root) {
+        Ok(Some(state)) if state.applied >= log.purged => return Ok(()),
+        Ok(Some(_)) => "the state ends before the log begins".to_owned(),
+        Ok(None) => "the state is missing".to_owned(),
+        Err(error) => error.to_string(),
+    };
+    let old = read_pointer(&root).ok().flatten().unwrap_or(Pointer { generation: 1, snapshot: None });
+    let needed = log.purged.max(old.snapshot);
+    let snapshot = newest_snapshot(&root, |last| needed <= last && last <= log.last.max(old.snapshot));
+    if snapshot.is_none() && needed.is_some() {
+        return Err(OpenError::Lost { path: dir.to_owned(), why: format!("{why}, and there is no intact snapshot") });
+    }
+    tracing::warn!(why, from_snapshot = snapshot.is_some(), "rebuilding the metadata state from the log");
+    replace_generation(&root, &old, snapshot.as_deref()).map_err(OpenError::io(&root))
+}
+
+/// The newest intact snapshot whose last entry fits the log.
+fn newest_snapshot(root: &Path, fits: impl Fn(Option<LogId>) -> bool) -> Option<std::path::PathBuf> {
+    let files = fs::read_dir(root.join("snapshots")).ok()?.flatten().map(|entry| entry.path());
+    let intact =
+        files.filter_map(|path| Some((snapshot_file::verify(&File::open(&path).ok()?).ok()?.meta.last_log_id, path)));
+    intact.filter(|(last, _)| fits(*last)).max().map(|(_, path)| path)
+}
+
+/// After a crash in between, the pointer still names a state that does not open.
+fn replace_generation(root: &Path, old: &Pointer, snapshot: Option<&Path>) -> io::Result<()> {
+    let new = Pointer { generation: old.generation + 1, ..*old };
+    let (damaged, folder) = (generation_folder(root, old.generation), generation_folder(root, new.generation));
+    fs::create_dir_all(root)?;
+    remove_dir_if_exists(&folder)?;
+    if let Some(snapshot) = snapshot {
+        snapshot_file::unpack(&File::open(snapshot)?, &folder)?;
+    }
+    if damaged.exists() {
+        remove_dir_if_exists(&root.join(DAMAGED))?;
+        fs::rename(damaged, root.join(DAMAGED))?;
+    }
+    sync_dir(root)?;
+    write_pointer(root, &new)
+}
