@@ -15,7 +15,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::sanitize,
+    text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
 
@@ -34,7 +34,7 @@ pub(crate) struct App {
     pub(crate) exact_times: Setting<bool>,
     pub(crate) dry_run: bool,
     yes: bool,
-    can_prompt: bool,
+    pub(crate) can_prompt: bool,
     deadline: Option<Instant>,
     cluster: FailoverClient,
     client_session: ClientSession,
@@ -229,7 +229,16 @@ impl App {
 
     /// What the answering node knows of the cluster.
     pub(crate) async fn status(&self) -> Result<v1::StatusResponse, Failure> {
-        let request = v1::StatusRequest { consistency: self.consistency() };
+        self.status_with(self.consistency()).await
+    }
+
+    /// The same without asking a quorum, for what does not change, such as the id of the cluster.
+    pub(crate) async fn stale_status(&self) -> Result<v1::StatusResponse, Failure> {
+        self.status_with(v1::Consistency::Stale.into()).await
+    }
+
+    async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
+        let request = v1::StatusRequest { consistency };
         self.query("Status", request, |client, request| async move { client.admin().status(request).await }).await
     }
 
@@ -242,7 +251,7 @@ impl App {
     /// Prints a message to stderr, unless `--quiet` is set.
     pub(crate) fn print_message(&self, text: &str) {
         if !self.style.quiet {
-            let _ = writeln!(io::stderr().lock(), "{text}");
+            let _ = writeln!(io::stderr().lock(), "{}", cli::complete_hint(text));
         }
     }
 
@@ -306,17 +315,16 @@ impl App {
         }
     }
 
-    /// Sets the message to print if the command is interrupted from now on.
-    pub(crate) fn set_interrupt_message(&self, text: Option<String>) {
-        if let Ok(mut message) = self.interrupt_message.lock() {
-            *message = text;
-        }
+    /// Sets the message to print if the command is interrupted from now on, and returns the one before.
+    pub(crate) fn set_interrupt_message(&self, text: Option<String>) -> Option<String> {
+        std::mem::replace(&mut *self.interrupt_message.lock().ok()?, text)
     }
 
     pub(crate) fn print_interrupt_message(&self) {
         let message = self.interrupt_message.lock().ok().and_then(|mut message| message.take());
         if let Some(text) = message {
-            let _ = writeln!(io::stderr().lock(), "\n{}", sanitize(&text));
+            let lines: Vec<_> = cli::complete_hint(&text).lines().map(sanitize).collect();
+            let _ = writeln!(io::stderr().lock(), "\n{}", lines.join("\n"));
         }
     }
 }
@@ -426,4 +434,11 @@ pub(crate) fn exit_for_batch(mut failures: Vec<Failure>, done: usize, app: &App)
         return Ok(failures[0].code.exit_status());
     }
     Err(Failure::new(ErrorCode::Partial, format!("{} of {total} failed, {done} done", failures.len())).into())
+}
+
+/// The command line of this process without one flag, to be typed again.
+pub(crate) fn command_line_without(flag: &str) -> String {
+    let arguments = std::env::args_os().skip(1).filter(|argument| argument != flag);
+    let quoted: Vec<_> = arguments.map(|argument| shell_quote(&argument.to_string_lossy())).collect();
+    format!("vsctl {}", quoted.join(" "))
 }

@@ -8,7 +8,7 @@ use crate::{
     app::{App, GLOBAL_ENV_VARS, GlobalArgs},
     commands::{
         about, chunk, cluster, config, context, download, job, layout, ls, maintenance, node, rebalance, redundancy,
-        repair, settings, show, status,
+        repair, settings, shortcuts, show, space, status,
         upload::{self, session},
         video,
     },
@@ -50,11 +50,17 @@ pub(crate) enum Commands {
     Upload(Box<upload::UploadArgs>),
     #[command(alias = "list")]
     Ls(ls::LsArgs),
+    /// Find videos by words in their title, description, tags or file name
+    #[command(alias = "search", after_help = ls::FIND_AFTER_HELP, mut_arg("words", |words| words.required(true)))]
+    Find(ls::LsArgs),
     #[command(aliases = ["get", "describe"])]
     Show(show::ShowArgs),
     #[command(aliases = ["delete", "remove"])]
     Rm(video::RmArgs),
+    #[command(flatten)]
+    Short(shortcuts::Shortcut),
     Download(download::DownloadArgs),
+    Df(space::DfArgs),
     Status(status::StatusArgs),
     #[command(subcommand)]
     Video(video::VideoCommand),
@@ -108,7 +114,7 @@ impl Commands {
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
             Self::Cluster(cluster::ClusterCommand::Watch(_)) | Self::Job(job::JobCommand::Watch(_)) => true,
-            Self::Ls(args) | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
+            Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
             _ => false,
         }
     }
@@ -126,7 +132,9 @@ impl Commands {
     pub(crate) async fn run(self, app: &App) -> anyhow::Result<Exit> {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,
-            Self::Ls(args) => ls::run(args, app).await,
+            Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,
+            Self::Short(command) => shortcuts::run(command, app).await,
+            Self::Df(space::DfArgs {}) => space::run(app).await,
             Self::Show(args) => show::run(args, app).await,
             Self::Rm(args) => video::rm(args, app).await,
             Self::Download(args) => download::run(args, app).await,
@@ -146,7 +154,7 @@ impl Commands {
             Self::Settings(command) => settings::run(command, app).await,
             Self::Lab(command) => lab::run(command, app).await,
             Self::Config(command) => config::run(command, app),
-            Self::Context(command) => context::run(command, app),
+            Self::Context(command) => context::run(command, app).await,
             Self::Completions(args) => about::completions(&args, &command()),
             Self::Man(args) => about::man(&args, &command(), app),
             Self::Version(about::VersionArgs {}) => about::version(app),

@@ -105,6 +105,7 @@ pub(crate) fn jobs(current: &OsStr) -> Vec<CompletionCandidate> {
 fn complete_videos(current: &OsStr, statuses: Vec<i32>) -> Vec<CompletionCandidate> {
     let ask = async |client: Client| {
         let request = v1::ListVideosRequest {
+            newest_first: true,
             consistency: v1::Consistency::Stale.into(),
             limit: CANDIDATES_MAX,
             page_token: String::new(),

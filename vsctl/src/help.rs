@@ -6,17 +6,35 @@ use clap::{Arg, ArgAction, Command, builder::StyledStr};
 pub(crate) const HELP_COLUMNS: usize = 80;
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Library", &["ls", "show", "download", "rm", "video"]),
+    ("Library", &["ls", "find", "show", "download", "rename", "tag", "edit", "rm", "trash", "restore", "purge"]),
     ("Uploads", &["upload", "session"]),
-    ("Cluster", &["status", "node", "layout", "cluster", "lab"]),
-    ("Repair and redundancy", &["repair", "scrub", "compact", "rebalance", "redundancy", "job", "chunk"]),
-    ("Settings and help", &["settings", "config", "context", "completions", "man", "version", "help"]),
+    ("Cluster", &["status", "df", "node", "cluster", "settings", "context"]),
+    ("Repair and redundancy", &["repair", "scrub", "rebalance", "redundancy", "job"]),
+];
+/// Commands that the overview only names.
+const MORE: &[&str] =
+    &["video", "chunk", "layout", "compact", "lab", "config", "completions", "man", "version", "help"];
+/// Words of other tools, and what does the same here.
+const SYNONYMS: &[(&[&str], &str)] = &[
+    (&["play", "watch", "open", "view", "stream"], "vsplay ID"),
+    (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
+    (&["export", "fetch", "pull", "save", "cat", "backup"], "vsctl download ID"),
+    (&["mv", "move", "title"], "vsctl rename ID TITLE"),
+    (&["info", "stat", "inspect"], "vsctl show ID"),
+    (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),
+    (&["du", "space", "usage", "free", "disk"], "vsctl df"),
+    (&["grep", "query", "locate"], "vsctl find WORDS"),
+    (&["untag", "label"], "vsctl tag --help"),
+    (&["del", "erase"], "vsctl rm ID"),
+    (&["health", "ping"], "vsctl status"),
+    (&["check", "verify", "fsck"], "vsctl scrub start"),
+    (&["init", "start", "serve", "join"], "vsd --help"),
 ];
 /// The hidden command whose help is the page of global options.
 const OPTIONS: &str = "options";
 const SEE_OPTIONS: &str = "Global options: vsctl help options";
 const SEE_TOPICS: &str = "Global options: vsctl help options. Guarantees: vsctl help consistency";
-const ABOUT_HELP: &str = "Explain a command, as in `vsctl help upload`";
+
 const NOTES: &str = "\
 They can stand before or after the command. Each has an environment variable:
 VSCTL_TIMEOUT is --timeout. A value is taken from the first of: option,
@@ -37,6 +55,11 @@ pub(crate) fn with_short_help(vsctl: Command) -> Command {
         .mut_subcommand(OPTIONS, |command| command.override_help(options))
 }
 
+/// The command that people mean by a word that is none.
+pub(crate) fn command_for(word: &str) -> Option<&'static str> {
+    SYNONYMS.iter().find(|(words, _)| words.contains(&word)).map(|(_, command)| *command)
+}
+
 fn overview(vsctl: &Command) -> StyledStr {
     let heading = vsctl.get_styles().get_header();
     let mut text = format!(
@@ -47,9 +70,10 @@ fn overview(vsctl: &Command) -> StyledStr {
         text.push_str(&format!("{heading}{group}:{heading:#}\n"));
         for name in *names {
             let about = vsctl.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
-            text.push_str(&format!("  {name:<12} {}\n", about.as_deref().unwrap_or(ABOUT_HELP)));
+            text.push_str(&format!("  {name:<12} {}\n", about.unwrap_or_default()));
         }
     }
+    text.push_str(&format!("{heading}More:{heading:#} {}\n", MORE.join(" ")));
     text.push_str(&format!("{}\n{SEE_TOPICS}\n", vsctl.get_after_help().unwrap_or_default()));
     text.into()
 }
@@ -106,7 +130,7 @@ mod tests {
 
     #[test]
     fn overview_lists_every_command() {
-        let grouped: Vec<_> = GROUPS.iter().flat_map(|(_, names)| *names).collect();
+        let grouped: Vec<_> = GROUPS.iter().flat_map(|(_, names)| *names).chain(MORE).collect();
         let vsctl = command();
         for sub in vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()) {
             assert_eq!(grouped.iter().filter(|name| ***name == sub.get_name()).count(), 1, "{}", sub.get_name());

@@ -19,13 +19,14 @@ mod testing;
 use std::{process::ExitCode, time::Duration};
 
 use clap::FromArgMatches;
-use vs_client::cli::{ClientConfig, ColorWhen, exit_code, flags::Program, parse, shutdown_signal};
+use vs_client::cli::{ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal};
 use vs_core::error::{ErrorCode, Exit, Failure};
 
 use crate::{
     app::App,
     cli::{Cli, Commands, command},
-    help::with_short_help,
+    commands::context::pin_on_first_use,
+    help::{command_for, with_short_help},
 };
 
 /// Most of the time this program waits, so a few threads are enough.
@@ -35,7 +36,7 @@ const WORKER_THREADS: usize = 2;
 #[must_use]
 pub fn main() -> ExitCode {
     clap_complete::CompleteEnv::with_factory(command).complete();
-    let matches = match parse(with_short_help(command())) {
+    let matches = match parse_suggesting(with_short_help(command()), command_for) {
         Ok(matches) => matches,
         Err(status) => return status,
     };
@@ -50,6 +51,10 @@ pub fn main() -> ExitCode {
     };
     let color = connection.color.value;
     log_to_stderr(connection.verbose, color);
+    // `context accept` has to reach a cluster that is not the known one
+    if !matches!(cli.command, Commands::Context(_)) {
+        connection.bind_process();
+    }
     let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
         Ok(app) => app,
         Err(failure) => return report_error(&failure.into(), color),
@@ -61,6 +66,9 @@ pub fn main() -> ExitCode {
     };
     let result = runtime.block_on(async {
         let result = run(&app, cli.command).await;
+        if matches!(result, Ok(Exit::Ok)) {
+            pin_on_first_use(&app).await;
+        }
         app.close().await;
         result
     });

@@ -62,6 +62,7 @@ fn run_command(matches: &ArgMatches, color: &mut ColorWhen, began: Instant) -> R
     *color = args.common.color.unwrap_or_default();
     let connection = args.common.resolve(matches, Program::Vsplay)?;
     *color = connection.color.value;
+    connection.bind_process();
     let options = args.into_options(connection.timeout.value)?;
     if options.headless {
         log_to_stderr(connection.verbose, *color);

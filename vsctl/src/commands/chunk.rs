@@ -168,7 +168,8 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     app.print_next_page(next.as_deref());
     if items.is_empty() && app.style.format == OutputFormat::Table {
         let what = if args.damaged { "no damaged chunks are known" } else { "no chunks" };
-        app.print_message(&format!("{what} on {}", at.node));
+        let repaired = if args.damaged { "; repaired ones are not listed" } else { "" };
+        app.print_message(&format!("{what} on {}{repaired}", at.node));
     }
     Ok(Exit::Ok)
 }

@@ -41,7 +41,8 @@ impl ConfigFile {
         let document = text.parse().map_err(|error: toml_edit::TomlError| {
             Failure::new(ErrorCode::Config, format!("{}: {error}", path.display()))
         })?;
-        Ok(Self { path, document })
+        // a link, as into a repository of dotfiles, stays one
+        Ok(Self { path: path.canonicalize().unwrap_or(path), document })
     }
 
     pub(crate) fn text(&self) -> String {

@@ -9,7 +9,10 @@ use vs_client::cli::{
     config_file::{Config, ContextSettings, check_context_name},
     flags::Program,
 };
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::ClusterId,
+};
 
 use super::config_file::{ConfigFile, save_or_preview};
 use crate::{
@@ -39,6 +42,12 @@ const USE_AFTER_HELP: &str = "\
 Examples:
   vsctl context use home
   vsctl context use prod --dry-run";
+const ACCEPT_AFTER_HELP: &str = "\
+Examples:
+  vsctl context accept
+  vsctl context accept --context home
+
+A context notes the id of its cluster at its first use, and refuses any other.";
 const RM_AFTER_HELP: &str = "\
 Examples:
   vsctl context rm home
@@ -53,6 +62,7 @@ pub(crate) enum ContextCommand {
     #[command(alias = "create")]
     Add(AddArgs),
     Use(UseArgs),
+    Accept(AcceptArgs),
     #[command(aliases = ["delete", "remove"])]
     Rm(RmArgs),
 }
@@ -85,6 +95,11 @@ pub(crate) struct UseArgs {
     name: String,
 }
 
+/// Accept the cluster that answers now as that of the context
+#[derive(Args, Debug)]
+#[command(after_help = ACCEPT_AFTER_HELP)]
+pub(crate) struct AcceptArgs {}
+
 /// Remove a context
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
@@ -99,6 +114,7 @@ struct ContextRow {
     name: String,
     current: bool,
     endpoints: Option<Vec<String>>,
+    cluster: Option<ClusterId>,
 }
 
 static CONTEXTS: Schema = Schema {
@@ -108,6 +124,7 @@ static CONTEXTS: Schema = Schema {
         Column::custom("current", "CURRENT", show_current),
         Column::text("name", "NAME"),
         Column::custom("endpoints", "ENDPOINTS", |context, _| comma_separated(context, "endpoints")),
+        Column::text("cluster", "CLUSTER").wide(),
     ],
 };
 
@@ -115,11 +132,12 @@ fn show_current(context: &Value, _: &Style) -> String {
     if context["current"] == true { "*".to_owned() } else { String::new() }
 }
 
-pub(crate) fn run(command: ContextCommand, app: &App) -> anyhow::Result<Exit> {
+pub(crate) async fn run(command: ContextCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ContextCommand::Ls(LsArgs {}) => ls(app),
         ContextCommand::Add(args) => add(&args, app),
         ContextCommand::Use(args) => make_current(&args, app),
+        ContextCommand::Accept(AcceptArgs {}) => accept(app).await,
         ContextCommand::Rm(args) => rm(&args, app),
     }
 }
@@ -133,6 +151,7 @@ fn ls(app: &App) -> anyhow::Result<Exit> {
         name: name.clone(),
         current: Some(name.as_str()) == current,
         endpoints: settings.endpoints.clone(),
+        cluster: settings.cluster,
     };
     let rows: Vec<_> = config.contexts().iter().map(row).collect();
     output::list(&app.style, &CONTEXTS, &rows, None)?;
@@ -146,6 +165,12 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     check_context_name(&args.name).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
     let mut file = ConfigFile::open()?;
     let is_first = file.config()?.contexts().is_empty();
+    let before =
+        file.config()?.contexts().get(&args.name).and_then(|context| context.endpoints.clone()).unwrap_or_default();
+    // with other nodes altogether, another cluster may be meant
+    if !args.endpoints.split(',').any(|addr| before.iter().any(|known| known == addr.trim())) {
+        file.unset(Some(&args.name), "cluster")?;
+    }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
     if args.make_current || is_first {
         file.use_context(Some(&args.name));
@@ -169,4 +194,35 @@ fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     }
     file.remove_context(&args.name);
     save_or_preview(&file, app)
+}
+
+async fn accept(app: &App) -> anyhow::Result<Exit> {
+    let Origin::Context(name) = &app.connection.endpoints.origin else {
+        let failure = Failure::new(ErrorCode::Invalid, "the endpoints in use are not those of a context");
+        return Err(failure.hint("name one, without --endpoint: `vsctl context accept --context NAME`").into());
+    };
+    let (file, cluster) = with_answering_cluster(name, app).await?;
+    save_or_preview(&file, app)?;
+    let change = format!("context {name} belongs to cluster {cluster}");
+    app.print_change(&change, &change);
+    Ok(Exit::Ok)
+}
+
+/// After a command has succeeded: notes the cluster in a context that names none. The file may be read-only.
+pub(crate) async fn pin_on_first_use(app: &App) {
+    let Origin::Context(name) = &app.connection.endpoints.origin else { return };
+    if app.connection.pinned_cluster().is_none()
+        && app.cluster().has_connected()
+        && !app.dry_run
+        && let Err(failure) = with_answering_cluster(name, app).await.and_then(|(file, _)| file.save())
+    {
+        tracing::info!(%failure, "cannot note the cluster in the context");
+    }
+}
+
+async fn with_answering_cluster(context: &str, app: &App) -> Result<(ConfigFile, String), Failure> {
+    let cluster = app.stale_status().await?.cluster_id;
+    let mut file = ConfigFile::open()?;
+    file.set(Some(context), "cluster", &cluster)?;
+    Ok((file, cluster))
 }

@@ -435,9 +435,14 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
     if damaged == 0 {
         return Ok(Exit::Ok);
     }
-    Err(Failure::new(ErrorCode::Integrity, format!("{damaged} damaged chunks on {}", at.node))
-        .hint(format!("list them: `vsctl chunk ls --damaged --node {}`", at.node))
-        .into())
+    let left: u64 = items.iter().map(|status| status.damaged).sum();
+    let failure = Failure::new(ErrorCode::Integrity, format!("{damaged} damaged chunks on {}", at.node))
+        .because(format!("{} repaired from other replicas so far, {left} left", damaged.saturating_sub(left)));
+    let hint = match left {
+        0 => "nothing is lost; watch that disk".to_owned(),
+        _ => format!("list those that repair has not replaced by now: `vsctl chunk ls --damaged --node {}`", at.node),
+    };
+    Err(failure.hint(hint).into())
 }
 
 /// `✓ n1 d1: 428 chunks checked, all intact  1.3 GiB  12s`.

@@ -173,19 +173,34 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
     for_each_video(videos, app, true, async |video| {
         let request = v1::SetRedundancyRequest { video, redundancy: scheme.to_string(), dry_run: app.dry_run };
         let set = |client: Client, request| async move { client.meta().set_redundancy(request).await };
-        let info = app.mutate("SetRedundancy", request, set).await?;
-        let change = change_message(&info);
-        app.print_change(&change, &change);
+        let planned =
+            app.query("SetRedundancy", v1::SetRedundancyRequest { dry_run: true, ..request.clone() }, set).await?;
+        if !planned.shared_with.is_empty() {
+            let others = sanitize(&planned.shared_with.join(", "));
+            app.print_message(&format!(
+                "! this also changes what has the same bytes as {}: {others}",
+                sanitize(&planned.title)
+            ));
+            if app.can_prompt && !app.dry_run {
+                app.confirm("change them all?").await?;
+            }
+        }
+        let info = if app.dry_run { planned } else { app.mutate("SetRedundancy", request, set).await? };
+        let mut done = change_message(&info, if info.note.is_empty() { "is being changed to" } else { "becomes" });
+        if info.scheme != info.wanted {
+            done += &format!("\n  progress: vsctl show {}", short_id(&info.video));
+        }
+        app.print_change(&change_message(&info, "becomes"), &done);
         Ok(info)
     })
     .await
 }
 
 /// `Big Buck Bunny (8f3c2a1e): erasure, replicate(3) becomes erasure(3+2)`.
-fn change_message(info: &v1::RedundancyInfo) -> String {
+fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let RedundancyRow { scheme, wanted, .. } = RedundancyRow::new(info);
     let (now, target) = (scheme.unwrap_or_default(), wanted.unwrap_or_default());
-    let step = if now == target { format!("is {now} already") } else { format!("{now} becomes {target}") };
+    let step = if now == target { format!("is {now} already") } else { format!("{now} {becomes} {target}") };
     let note = if info.note.is_empty() { String::new() } else { format!("; {}", sanitize(&info.note)) };
     format!("{} ({}): {}, {step}{note}", sanitize(&info.title), short_id(&info.video), sanitize(&info.chosen))
 }

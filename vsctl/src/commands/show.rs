@@ -19,7 +19,7 @@ use crate::{
     },
     tables::{
         values::non_empty,
-        video::{VIDEOS, VideoSummary},
+        video::{VIDEOS, VideoSummary, show_tags, tag_map},
     },
 };
 
@@ -43,7 +43,7 @@ row! {
         summary: VideoSummary = VideoSummary::new(&video),
         tracks: Vec<TrackRow> = detail.tracks.iter().map(TrackRow::new).collect(),
         description: String = video.description,
-        tags: Map<String, Value> = video.tags.into_iter().map(|tag| (tag.key, tag.value.into())).collect(),
+        tags: Map<String, Value> = tag_map(&video.tags),
         file_name: String = video.file_name,
         revision: u64 = video.revision,
         note: Option<String> = non_empty(&video.note),
@@ -174,9 +174,8 @@ fn render_text(video: &Value, style: &Style) -> String {
     if human::time_ms(video, "purge_at").is_some() {
         lines.push(format!("  gone        {}", human::when_of(video, "purge_at", style)));
     }
-    if let Some(tags) = video["tags"].as_object().filter(|tags| !tags.is_empty()) {
-        let shown = tags.iter().map(|(key, value)| tag(key, value.as_str().unwrap_or_default()));
-        lines.push(format!("  tags        {}", shown.collect::<Vec<_>>().join(" ")));
+    if let Some(tags) = non_empty(&show_tags(video, style)) {
+        lines.push(format!("  tags        {tags}"));
     }
     let redundancy = &video["redundancy"];
     if redundancy.is_object() {
@@ -195,10 +194,6 @@ fn render_text(video: &Value, style: &Style) -> String {
     }
     lines.extend(video["tracks"].as_array().into_iter().flatten().map(|track| track_line(track, style)));
     lines.join("\n") + "\n"
-}
-
-fn tag(key: &str, value: &str) -> String {
-    vs_core::text::sanitize(&if value.is_empty() { key.to_owned() } else { format!("{key}={value}") })
 }
 
 fn source_lines(source: &Value, style: &Style) -> Vec<String> {

@@ -4,10 +4,14 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Map, Value};
+use vs_client::cli::complete_hint;
 use vs_core::{error::Exit, id::NodeId, text::sanitize, unit::human_duration};
 use vs_wire::v1;
 
-use super::node::find::rows_with_latency;
+use super::{
+    node::find::rows_with_latency,
+    space::{SpaceRow, space_lines},
+};
 use crate::{
     app::App,
     output::{
@@ -53,14 +57,14 @@ row! {
         open_sessions: u32 = answer.open_sessions,
         notes: Vec<String> = answer.notes.clone(),
         age_ms: Option<u64> = answer.age_ms,
+        space: SpaceRow = SpaceRow::new(answer, answer.space.unwrap_or_default()),
     }
 }
 
 /// The number of videos in each status.
 fn count_videos(answer: &v1::StatusResponse) -> Map<String, Value> {
     let count = |name: &str| answer.videos_by_status.get(name).copied().unwrap_or(0);
-    let names = video::STATUSES.iter().map(|status| video::status_name(*status));
-    names.map(|name| (name.to_owned(), count(name).into())).collect()
+    video::status_names().map(|name| (name.to_owned(), count(name).into())).collect()
 }
 
 static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, columns: &[] };
@@ -87,18 +91,11 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
     let counted = videos.filter(|(_, n)| n.as_u64() != Some(0)).map(|(name, n)| format!("{n} {name}"));
     let counted: Vec<_> = counted.collect();
     lines.push(format!("videos    {}", if counted.is_empty() { "none".to_owned() } else { counted.join(" · ") }));
-    let (logical, physical) = (number(row, "logical_bytes"), number(row, "physical_bytes"));
-    let ratio = (physical * 10 + logical / 2).checked_div(logical);
-    let ratio = ratio.map_or_else(String::new, |tenths| format!(" ({}.{}x)", tenths / 10, tenths % 10));
-    lines.push(format!(
-        "stored    {} as {} on disks{ratio}",
-        human::bytes(style, logical),
-        human::bytes(style, physical)
-    ));
+    lines.extend(space_lines(&row["space"], style));
     lines.push(format!("uploads   {} in flight", number(row, "open_sessions")));
     let mut text = lines.join("\n") + "\n\n" + &output::table(style, &NODES, &nodes);
     let notes = row["notes"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let notes: String = notes.map(|note| format!("! {}\n", sanitize(note))).collect();
+    let notes: String = notes.map(|note| format!("! {}\n", sanitize(&complete_hint(note)))).collect();
     if !notes.is_empty() {
         text.push_str(&format!("\n{notes}"));
     }

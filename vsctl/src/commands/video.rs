@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{ls, show};
+use super::{ls, show, space::reclaim_time};
 use crate::{
     app::{App, exit_for_batch},
     completion,
@@ -66,36 +66,36 @@ pub(crate) enum VideoCommand {
 }
 
 /// Change a video's title, description or tags
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 #[command(after_help = EDIT_AFTER_HELP)]
 pub(crate) struct EditArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(super) id: String,
     /// The new title
     #[arg(long)]
-    title: Option<String>,
+    pub(super) title: Option<String>,
     /// The new description; empty removes it
     #[arg(long)]
-    description: Option<String>,
+    pub(super) description: Option<String>,
     /// Set a tag; may be repeated
     #[arg(long, value_name = "K[=V]")]
-    tag: Vec<String>,
+    pub(super) tag: Vec<String>,
     /// Remove a tag; may be repeated
     #[arg(long, value_name = "K")]
-    untag: Vec<String>,
+    pub(super) untag: Vec<String>,
     /// Refuse unless the video is at this revision
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
-    if_revision: u64,
+    pub(super) if_revision: u64,
 }
 
-/// Move videos to the trash; `video restore` undoes it
+/// Move videos to the trash; `restore` undoes it
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
 pub(crate) struct RmArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
+    pub(super) ids: Vec<String>,
 }
 
 /// Take videos out of the trash
@@ -163,9 +163,12 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
             0 => String::new(),
             at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
         };
+        let space = reclaim_line(&video, app, |size, _| {
+            format!("{size} of disk space come back then; sooner: vsctl purge {id}")
+        });
         app.print_change(
             &format!("move {title} ({id}) to the trash"),
-            &format!("{title} is in the trash{expiry}\n  undo: vsctl video restore {id}"),
+            &format!("{title} is in the trash{expiry}{space}\n  undo: vsctl video restore {id}"),
         );
         Ok(video)
     })
@@ -198,10 +201,24 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         // by its id, because another video may have the name by now
         let request = v1::VideoRef { video: planned.id, dry_run: false };
         let purged = app.mutate("PurgeVideo", request, call).await?;
-        app.print_message(&format!("✓ purged {named}"));
+        let space = reclaim_line(&purged, app, |size, delay| format!("{size} of disk space come back {delay}"));
+        app.print_message(&format!("✓ purged {named}{space}"));
         Ok(purged)
     })
     .await
+}
+
+/// A further line on the space that purging a video frees. `word` gets its size, and when it is free after the purge.
+fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> String) -> String {
+    match video.reclaim {
+        None => String::new(),
+        Some(v1::Reclaim { bytes: 0, .. }) => {
+            "\n  no disk space comes back: another video has the same bytes".to_owned()
+        }
+        Some(v1::Reclaim { bytes, delay_ms }) => {
+            format!("\n  {}", word(human::bytes(&app.style, bytes), reclaim_time(delay_ms)))
+        }
+    }
 }
 
 /// Does the same to several videos. After a failure it goes on with the others. `act` prints messages for people, so the

@@ -1,8 +1,9 @@
 //! Values as people read them.
 
-use std::{path::Path, time::Duration};
+use std::time::Duration;
 
 use serde_json::Value;
+pub(crate) use vs_core::text::{shell_quote, shell_quote_path};
 use vs_core::{
     text::sanitize,
     unit::{human_ago, human_bytes, human_duration},
@@ -69,22 +70,6 @@ pub(crate) fn display_value(value: &Value) -> String {
     }
 }
 
-/// Quotes a word for a shell, if it needs quotes.
-pub(crate) fn shell_quote(word: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "/._-+=:@%,".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
-}
-
-/// Quotes a path for a shell, so that it cannot be taken for a flag.
-pub(crate) fn shell_quote_path(path: &Path) -> String {
-    let word = path.display().to_string();
-    shell_quote(&if word.starts_with('-') { format!("./{word}") } else { word })
-}
-
 /// The value of a key as text that is safe to show.
 pub(crate) fn text(row: &Value, key: &str) -> String {
     display_value(row.get(key).unwrap_or(&Value::Null))
@@ -141,7 +126,7 @@ mod tests {
     fn quotes_words_for_the_shell() {
         assert_eq!(shell_quote("a/b-1.mp4"), "a/b-1.mp4");
         assert_eq!(shell_quote("it's $x"), r"'it'\''s $x'");
-        assert_eq!(shell_quote_path(Path::new("-rf")), "./-rf");
+        assert_eq!(shell_quote_path(std::path::Path::new("-rf")), "./-rf");
     }
 
     #[test]

@@ -53,7 +53,7 @@ fn paint(style: &Style, cell: &str, is_header: bool) -> String {
         _ if is_header => "1",
         "ready" | "up" | "stored" | "ok" => "32",
         "processing" | "uploading" | "suspect" | "draining" | "receiving" | "probing" | "storing" => "33",
-        "failed" | "down" | "rejected" => "31",
+        "failed" | "damaged" | "down" | "rejected" => "31",
         "trashed" | "out" | "aborted" => "2",
         _ => return cell.to_owned(),
     };

@@ -1,7 +1,8 @@
 //! Videos and uploads.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 use vs_client::cli::OutputFormat;
+use vs_core::text::sanitize;
 use vs_wire::v1::{self, SessionState, VideoStatus};
 
 use super::values::{node_name, non_empty, scheme_name};
@@ -14,15 +15,9 @@ use crate::output::{
 /// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
 const SHORT_ID_CHARS: usize = 8;
 
-pub(crate) fn status_name(status: VideoStatus) -> &'static str {
-    match status {
-        VideoStatus::Unspecified => "unknown",
-        VideoStatus::Uploading => "uploading",
-        VideoStatus::Processing => "processing",
-        VideoStatus::Ready => "ready",
-        VideoStatus::Failed => "failed",
-        VideoStatus::Trashed => "trashed",
-    }
+/// Every status that a video is shown with.
+pub(crate) fn status_names() -> impl Iterator<Item = &'static str> {
+    STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED])
 }
 
 pub(crate) const STATUSES: [VideoStatus; 5] =
@@ -33,7 +28,7 @@ row! {
     pub(crate) struct VideoSummary(video: &v1::Video) {
         id: String = video.id.clone(),
         title: String = video.title.clone(),
-        status: &'static str = status_name(video.status()),
+        status: &'static str = video.status_name(),
         duration_ms: u64 = video.duration_ms,
         views: u64 = video.views,
         scheme: Option<String> = scheme_name(video.scheme),
@@ -49,6 +44,7 @@ row! {
         #[serde(flatten)]
         summary: VideoSummary = VideoSummary::new(video),
         tracks: u32 = video.tracks,
+        tags: Map<String, Value> = tag_map(&video.tags),
     }
 }
 
@@ -66,8 +62,24 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),
         Column::time("created_at", "CREATED"),
+        Column::custom("tags", "TAGS", show_tags),
     ],
 };
+
+pub(crate) fn tag_map(tags: &[v1::Tag]) -> Map<String, Value> {
+    tags.iter().map(|tag| (tag.key.clone(), tag.value.as_str().into())).collect()
+}
+
+/// A tag as it is typed.
+pub(crate) fn tag_text(key: &str, value: &str) -> String {
+    if value.is_empty() { key.to_owned() } else { format!("{key}={value}") }
+}
+
+pub(crate) fn show_tags(row: &Value, _: &Style) -> String {
+    let tags = row["tags"].as_object().into_iter().flatten();
+    let texts: Vec<_> = tags.map(|(key, value)| tag_text(key, value.as_str().unwrap_or_default())).collect();
+    sanitize(&texts.join(" "))
+}
 
 /// The whole id in a wide table, otherwise its first characters.
 pub(crate) fn show_id(row: &Value, style: &Style) -> String {

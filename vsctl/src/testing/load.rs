@@ -128,10 +128,13 @@ impl LoadGenerator {
             resumable: false,
             cluster: String::new(),
             session: None,
+            nodes: Vec::new(),
+            roots: Vec::new(),
         };
         let (input, reporter) = (Input::File(path.clone()), self.uploader.progress_reporter());
         let uploaded =
-            tokio::time::timeout(UPLOAD_TIMEOUT, upload_file(&input, &transfer, &reporter, &self.uploader)).await;
+            tokio::time::timeout(UPLOAD_TIMEOUT, upload_file(&input, false, &transfer, &reporter, &self.uploader))
+                .await;
         let _ = std::fs::remove_file(&path);
         let Ok(outcome) = uploaded else {
             self.record(Operation::Upload, OperationResult::Unknown);

@@ -289,7 +289,7 @@ impl meta_server::Meta for FakeDaemon {
         let next = from + 2;
         let next_page_token = if next < all.len() { next.to_string() } else { String::new() };
         let items = all.into_iter().skip(from).take(2).collect();
-        Ok(Response::new(v1::ListVideosResponse { items, next_page_token, age_ms }))
+        Ok(Response::new(v1::ListVideosResponse { newest_first: false, items, next_page_token, age_ms }))
     }
 
     async fn get_video(&self, request: Request<v1::GetVideoRequest>) -> Answer<v1::VideoDetail> {

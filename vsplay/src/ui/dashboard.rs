@@ -80,6 +80,8 @@ fn watch_status(cluster: FailoverClient) -> watch::Receiver<LatestStatus> {
 pub(crate) async fn run(mut engine: Engine, options: &Options, connection: &ClientConfig) -> Result<Exit, Failure> {
     let status = options.status_json.as_deref().map(StatusFile::open).transpose()?;
     let color = connection.color.value.applies_to(&std::io::stdout());
+    // crossterm reads NO_COLOR by itself, and `--color always` overrules that
+    crossterm::style::force_color_output(color);
     let painter = Painter::open().map_err(|error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error))?;
     let cluster = watch_status(engine.cluster.clone());
     let palette = Palette::of_terminal(color);

@@ -122,8 +122,13 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
     let statuses: Vec<i32> = video::STATUSES.map(Into::into).to_vec();
     loop {
         let consistency = app.consistency();
-        let request =
-            v1::ListVideosRequest { consistency, limit: PAGE_ITEMS_MAX, page_token, statuses: statuses.clone() };
+        let request = v1::ListVideosRequest {
+            newest_first: false,
+            consistency,
+            limit: PAGE_ITEMS_MAX,
+            page_token,
+            statuses: statuses.clone(),
+        };
         let list = |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = app.query("ListVideos", request, list).await?;
         if let Some(video) = page.items.into_iter().find(|video| video.asset == asset.0) {

@@ -14,7 +14,7 @@ use vs_wire::v1::{self, VideoStatus};
 
 use crate::{
     output::human,
-    tables::video::{STATUSES, VIDEOS, status_name},
+    tables::video::{STATUSES, VIDEOS, status_names, tag_text},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,6 +57,8 @@ struct Condition {
 pub(crate) struct Filter {
     conditions: Vec<Condition>,
     tags: Vec<(String, Option<String>)>,
+    /// In lower case.
+    words: Vec<String>,
 }
 
 impl Filter {
@@ -82,9 +84,9 @@ impl Filter {
         let operand = parse_operand(key, value).map_err(|why| invalid(part, &why))?;
         if key == "status"
             && matches!(op, CompareOp::Is | CompareOp::IsNot)
-            && !STATUSES.iter().any(|s| status_name(*s) == value)
+            && !status_names().any(|name| name == value)
         {
-            let names = STATUSES.map(status_name).join(", ");
+            let names = status_names().collect::<Vec<_>>().join(", ");
             return Err(invalid(part, &format!("the statuses are {names}")));
         }
         self.conditions.push(Condition { key: key.to_owned(), op, operand });
@@ -100,9 +102,9 @@ impl Filter {
         let is_trashed = |c: &Condition| c.op == CompareOp::Is && c.operand == Operand::Text("trashed".to_owned());
         let with_trash = on_status.clone().any(is_trashed);
         let conditions: Vec<_> = on_status.collect();
+        let allows = |name: &str| conditions.iter().all(|condition| condition.holds(&name.into()));
         let holds = |status: &VideoStatus| {
-            let value = Value::from(status_name(*status));
-            conditions.iter().all(|condition| condition.holds(&value))
+            allows(status.name()) || (*status == VideoStatus::Ready && allows(v1::Video::DAMAGED))
         };
         let statuses =
             STATUSES.into_iter().filter(|status| with_trash || *status != VideoStatus::Trashed).filter(holds);
@@ -115,7 +117,20 @@ impl Filter {
         let tagged = |(key, value): &(String, Option<String>)| {
             video.tags.iter().any(|tag| tag.key == *key && value.as_ref().is_none_or(|value| tag.value == *value))
         };
-        self.conditions.iter().all(holds) && self.tags.iter().all(tagged)
+        self.conditions.iter().all(holds) && self.tags.iter().all(tagged) && self.has_words(video)
+    }
+
+    /// Also requires each of these words, in any case, in the title, the description, a tag or the name of the file.
+    pub(crate) fn with_words(self, words: &[String]) -> Self {
+        Self { words: words.iter().flat_map(|words| words.split_whitespace()).map(str::to_lowercase).collect(), ..self }
+    }
+
+    fn has_words(&self, video: &v1::Video) -> bool {
+        self.words.iter().all(|word| {
+            let has = |text: &String| text.to_lowercase().contains(word);
+            [&video.title, &video.description, &video.file_name].into_iter().any(has)
+                || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
+        })
     }
 }
 

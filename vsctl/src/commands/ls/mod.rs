@@ -36,15 +36,23 @@ Keys: id title status duration_ms views scheme logical_bytes physical_bytes
 created_at tracks, and tag=K or tag=K=V. Operators: = != > >= < <= and ~ for
 contains. Videos in the trash are listed with status=trashed only.";
 
+pub(crate) const FIND_AFTER_HELP: &str = "\
+Examples:
+  vsctl find matrix
+  vsctl find holiday 2019 --sort title";
+
 /// How often `--watch` reads the list.
 const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 /// Default number of videos to list.
 const LIMIT: u32 = 100;
 
-/// List videos
-#[derive(Args, Debug)]
+/// List videos, newest first
+#[derive(Args, Debug, Default)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
+    /// Only videos with all these words in title, description, tags or file name
+    #[arg(value_name = "WORD")]
+    words: Vec<String>,
     /// List only videos for which all of these hold
     #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
     filter: String,
@@ -60,6 +68,12 @@ pub(crate) struct LsArgs {
     /// Follow changes until interrupted
     #[arg(short, long)]
     pub(crate) watch: bool,
+}
+
+impl LsArgs {
+    pub(super) fn whole_trash() -> Self {
+        Self { filter: "status=trashed".to_owned(), limit: u32::MAX, ..Self::default() }
+    }
 }
 
 struct Query {
@@ -85,7 +99,7 @@ struct VideoPage {
 pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     let query = Query {
-        filter: Filter::parse(&args.filter)?,
+        filter: Filter::parse(&args.filter)?.with_words(&args.words),
         sort: args.sort.as_deref().map(Sort::parse).transpose()?,
         limit: usize::try_from(args.limit).unwrap_or(usize::MAX),
         from: args.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
@@ -99,7 +113,10 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     output::list(&app.style, &VIDEOS, &listed.items, next.as_deref())?;
     app.print_next_page(next.as_deref());
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty() {
-        app.print_message("no videos yet; upload one: `vsctl upload FILE`");
+        app.print_message(match args.words.is_empty() {
+            true => "no videos yet; upload one: `vsctl upload FILE`",
+            false => "no video has all these words",
+        });
     }
     Ok(Exit::Ok)
 }
@@ -142,7 +159,7 @@ impl Query {
     async fn read_sorted(&self, sort: &Sort, app: &App) -> Result<VideoPage, Failure> {
         let (mut items, mut token, mut age_ms) = (Vec::new(), String::new(), None);
         loop {
-            let page = self.page(token, PAGE_ITEMS_MAX, app).await?;
+            let page = fetch_page(self.filter.statuses(), token, app).await?;
             age_ms = age_ms.max(page.age_ms);
             items.extend(self.matching(&page.items).map(|(_, item)| item));
             token = page.next_page_token;
@@ -160,7 +177,7 @@ impl Query {
     async fn read_in_order(&self, app: &App) -> Result<VideoPage, Failure> {
         let (mut items, mut at, mut age_ms) = (Vec::new(), self.from.clone(), None);
         loop {
-            let page = self.page(at.token.clone(), PAGE_ITEMS_MAX, app).await?;
+            let page = fetch_page(self.filter.statuses(), at.token.clone(), app).await?;
             age_ms = age_ms.max(page.age_ms);
             for (no, item) in self.matching(&page.items).filter(|(no, _)| *no >= at.skip) {
                 if items.len() == self.limit {
@@ -176,18 +193,36 @@ impl Query {
         }
     }
 
-    async fn page(&self, page_token: String, limit: u32, app: &App) -> Result<v1::ListVideosResponse, Failure> {
-        let statuses = self.filter.statuses();
-        let request = v1::ListVideosRequest { consistency: app.consistency(), limit, page_token, statuses };
-        let list = |client: Client, request| async move { client.meta().list_videos(request).await };
-        app.query("ListVideos", request, list).await
-    }
-
     /// The rows to list, each with its position on the page.
     fn matching<'a>(&'a self, videos: &'a [v1::Video]) -> impl Iterator<Item = (usize, Value)> + 'a {
         let row = |video| serde_json::to_value(VideoRow::new(video)).unwrap_or_default();
         let rows = videos.iter().enumerate().map(move |(no, video)| (no, video, row(video)));
         rows.filter(|(_, video, row)| self.filter.matches(video, row)).map(|(no, _, row)| (no, row))
+    }
+}
+
+async fn fetch_page(statuses: Vec<i32>, page_token: String, app: &App) -> Result<v1::ListVideosResponse, Failure> {
+    let request = v1::ListVideosRequest {
+        consistency: app.consistency(),
+        limit: PAGE_ITEMS_MAX,
+        page_token,
+        statuses,
+        newest_first: true,
+    };
+    let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+    app.query("ListVideos", request, list).await
+}
+
+/// Every video that is not in the trash, newest first.
+pub(super) async fn all_videos(app: &App) -> Result<Vec<v1::Video>, Failure> {
+    let (mut videos, mut token) = (Vec::new(), String::new());
+    loop {
+        let page = fetch_page(Vec::new(), token, app).await?;
+        videos.extend(page.items);
+        token = page.next_page_token;
+        if token.is_empty() {
+            return Ok(videos);
+        }
     }
 }
 

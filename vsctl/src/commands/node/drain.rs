@@ -7,7 +7,7 @@ use vs_client::connect::Client;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{JobId, NodeId},
-    text::sanitize,
+    text::{counted, sanitize},
     unit::human_duration,
 };
 use vs_wire::v1::{self, NodeWish};
@@ -28,6 +28,7 @@ use crate::{
     tables::{
         node::{MoveStats, NODE_MOVES, NodeMoveRow},
         plan::REBALANCE_PLAN,
+        video::short_id,
     },
 };
 
@@ -50,7 +51,8 @@ Examples:
   vsctl node rm n5 --yes
 
 It is drained first. Its id is never used again, and it stays listed as out.
-With --lost what it held is rebuilt from the other nodes, where they can.";
+With --lost what it held is rebuilt from the other nodes; videos that they
+cannot rebuild are listed first. `vsd rejoin` takes a removed node back.";
 
 /// Move everything off a node
 #[derive(Args, Debug)]
@@ -79,6 +81,9 @@ pub(crate) struct RmArgs {
     /// The node is down for good; remove it without draining
     #[arg(long)]
     lost: bool,
+    /// Also if it has the last copies of videos, which are then lost
+    #[arg(long, requires = "lost")]
+    accept_loss: bool,
     #[command(flatten)]
     pub(crate) wait: WaitArgs,
 }
@@ -151,11 +156,11 @@ pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exi
 
 pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
-    let (node, lost) = (args.node.node, args.lost);
+    let (node, lost, accept_loss) = (args.node.node, args.lost, args.accept_loss);
     let call = |client: Client, request| async move { client.admin().remove_node(request).await };
     // fails before it asks for confirmation; a lack of space is reported after the plan
-    let request = v1::RemoveNodeRequest { node: node.0, dry_run: true, lost };
-    let expected = match app.query("RemoveNode", request, call).await {
+    let request = v1::RemoveNodeRequest { node: node.0, dry_run: true, lost, accept_loss };
+    let expected = match app.query_long_running("RemoveNode", request, call).await {
         Err(failure) if failure.code != ErrorCode::NoSpace => return Err(failure.into()),
         expected => expected,
     };
@@ -165,23 +170,40 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
         return write_result(&info, None, &MoveStats::default(), app, || format!("{node} is removed already\n"));
     }
     RebalancePlan::for_node(node, NodeWish::Out, app).await?.announce(app)?;
-    let info = expected?.node.unwrap_or_default();
+    let expected = expected?;
+    print_lost_videos(node, &expected);
     if app.dry_run {
         return Ok(Exit::Ok);
     }
+    if expected.lost_videos_total > 0 && !accept_loss {
+        return Err(Failure::loss_not_accepted(node, expected.lost_videos_total).into());
+    }
+    let info = expected.node.unwrap_or_default();
     let named = format!("{node} ({})", sanitize(&info.addr));
     app.confirm(&format!("remove {named} for good?")).await?;
-    let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost };
-    let answer = app.mutate("RemoveNode", request, call).await?;
+    let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
+    let answer = app.mutate_long_running("RemoveNode", request, call).await?;
     let info = answer.node.unwrap_or_default();
     if answer.job.is_none() {
         write_result(&info, None, &MoveStats::default(), app, || format!("✓ removed {named}\n"))?;
         if lost {
             app.print_message("  watch the repair: vsctl repair status");
+            app.print_message("  if its disks turn up, take it back with its chunks: run `vsd rejoin` on that machine");
         }
         return Ok(Exit::Ok);
     }
     wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await
+}
+
+/// In every format, and also with `--quiet`.
+fn print_lost_videos(node: NodeId, answer: &v1::RemoveNodeResponse) {
+    if answer.lost_videos_total > 0 {
+        let videos = counted(answer.lost_videos_total, "video");
+        eprintln!("! without {node} and the other nodes that are down, {videos} would be lost:");
+    }
+    for video in &answer.lost_videos {
+        eprintln!("  {}  {}", short_id(&video.id), sanitize(&video.title));
+    }
 }
 
 fn node_state(answer: &v1::RemoveNodeResponse) -> &str {

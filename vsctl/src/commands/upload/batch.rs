@@ -19,12 +19,12 @@ use vs_core::{
 
 use super::{
     files::{Input, InputResult},
-    one_file::{TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
-    options::VideoOptions,
+    one_file::{DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
+    options::{OnDuplicate, Redundancy, VideoOptions},
     source::FileSource,
 };
 use crate::{
-    app::{App, exit_for_batch},
+    app::{App, command_line_without, exit_for_batch},
     output,
     tables::video::short_id,
 };
@@ -47,7 +47,7 @@ pub(crate) fn print_upload_plan(inputs: Vec<InputResult>, options: &VideoOptions
             Input::File(path) => {
                 let size = human_bytes(FileSource::open(path)?.version.size);
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                Ok(format!("{} ({size}) as {}", input.name(), options.title_of(&name)))
+                Ok(format!("{} ({size}) as {}", input.name(), options.for_file(path, &[]).title_of(&name)))
             }
             Input::Stdin => Ok(format!("standard input as {}", options.title_of("stdin"))),
         });
@@ -87,7 +87,7 @@ impl Batch {
                 return None;
             }
             let outcome = match input {
-                Ok(input) => upload_file(&input, &self.transfer, &reporter, app).await,
+                Ok(input) => upload_file(&input, total == 1, &self.transfer, &reporter, app).await,
                 Err((path, failure)) => {
                     UploadOutcome { path, session: None, bytes: 0, sha256: None, failure: Some(failure) }
                 }
@@ -99,17 +99,50 @@ impl Batch {
         };
         let mut outcomes = stream::iter(inputs).map(upload).buffer_unordered(self.jobs);
         let mut result = BatchResult::default();
+        let again = command_line_without("--no-resume");
+        let note_progress = |result: &BatchResult| {
+            if total > 1 {
+                let summary = self.summary(result, total);
+                app.set_interrupt_message(Some(format!("interrupted; {summary}\nresume with: {again}")));
+            }
+        };
+        note_progress(&result);
         while let Some(outcome) = outcomes.next().await {
             let Some(outcome) = outcome else { continue };
             reporter.suspend(|| self.report(&outcome, total, app))?;
             result.add(outcome);
+            note_progress(&result);
         }
         drop(outcomes);
         drop(reporter);
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
+        if total > 1 {
+            app.print_message(&self.summary(&result, total));
+        }
         self.exit_code(result, total)
+    }
+
+    /// How many files ended how, and each that was skipped or failed with its reason.
+    fn summary(&self, result: &BatchResult, total: usize) -> String {
+        let is_skipping = self.transfer.options.on_duplicate == OnDuplicate::Skip;
+        let skipped: Vec<_> =
+            result.rows.iter().filter(|row| is_skipping && row.deduplicated && row.error.is_none()).collect();
+        let mut text = format!(
+            "{total} files: {} done, {} skipped, {} failed",
+            result.done - skipped.len(),
+            skipped.len(),
+            result.failed
+        );
+        if result.rows.len() < total {
+            text += &format!(", {} left", total - result.rows.len());
+        }
+        let failed = result.rows.iter().filter_map(|row| Some(("failed ", row, row.error.as_deref()?)));
+        for (outcome, row, why) in skipped.into_iter().map(|row| ("skipped", row, DUPLICATE)).chain(failed) {
+            text += &format!("\n  {outcome}  {}: {}", sanitize(&row.path), sanitize(why));
+        }
+        text
     }
 
     /// Reports the outcome of one file at once.
@@ -126,6 +159,11 @@ impl Batch {
                 failure.what = format!("{}: {}", outcome.path, failure.what);
             }
             print_failure(&failure, app.connection.color.value);
+        }
+        let redundancy = self.transfer.options.redundancy;
+        if let Some(id) = row.video_id.as_ref().filter(|_| row.deduplicated && redundancy != Redundancy::Auto) {
+            let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
+            app.print_message(&format!("! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"));
         }
         match app.style.format {
             OutputFormat::Jsonl => output::append(&app.style, &UPLOAD_OUTCOMES, &[row]),

@@ -5,9 +5,11 @@
 //! - An upload is not finished if its file has changed meanwhile.
 //! - The server always gets the length of a file to compare, and the SHA-256 whenever it is known.
 
+mod append;
 pub(crate) mod batch;
 pub(crate) mod files;
 pub(crate) mod limits;
+pub(crate) mod naming;
 pub(crate) mod one_file;
 pub(crate) mod options;
 pub(crate) mod resume;
@@ -23,10 +25,10 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
+use vs_client::connect::channel::expect_cluster;
 use vs_core::error::{ErrorCode, Exit, Failure};
-use vs_wire::v1;
 
-use crate::app::App;
+use crate::{app::App, tables::values::non_empty};
 use batch::{Batch, print_upload_plan, validate_input};
 use files::{FilePattern, FolderOptions, InputResult, collect_inputs};
 use limits::RateLimiter;
@@ -53,7 +55,7 @@ pub(crate) struct UploadArgs {
     #[arg(value_name = "PATH", required_unless_present = "files_from")]
     #[arg(add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
     paths: Vec<PathBuf>,
-    /// The video's title [default: the file's name]
+    /// The video's title [default: from the file's path]
     #[arg(long)]
     title: Option<String>,
     /// What the video is about
@@ -133,26 +135,37 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     }
     let id_file = args.id_file.map(open_id_file).transpose()?;
     // invalid files are reported without a cluster
-    let needs_cluster = inputs.iter().any(Result::is_ok);
+    let (cluster, nodes) = if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { Default::default() };
+    if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
+        app.print_message(
+            "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the first video",
+        );
+    }
     let transfer = TransferOptions {
         options,
         wait: args.transfer.wait,
         limiter: RateLimiter::new(args.transfer.bwlimit),
         resumable: !args.no_resume,
-        cluster: if needs_cluster { cluster_id(app).await? } else { String::new() },
+        cluster,
+        nodes,
+        roots: args.paths,
         session: None,
     };
     let batch = Batch { transfer, jobs: args.jobs.into(), continue_on_error: args.continue_on_error, id_file };
     batch.run(inputs, app).await
 }
 
-/// The id of the cluster, or its endpoints if it does not answer. Resume records belong to one cluster.
-async fn cluster_id(app: &App) -> Result<String, Failure> {
-    let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
-    let status =
-        app.query("Status", request, |client, request| async move { client.admin().status(request).await }).await;
-    let endpoints = app.connection.endpoints.value.join(",");
-    Ok(status.map(|status| status.cluster_id).ok().filter(|id| !id.is_empty()).unwrap_or(endpoints))
+/// The id of the cluster, or its endpoints if it does not answer, and the addresses of its nodes if it has several. From
+/// then on no other cluster takes bytes of this command.
+async fn find_cluster(app: &App) -> Result<(String, Vec<String>), Failure> {
+    let status = match app.stale_status().await {
+        Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
+        status => status.unwrap_or_default(),
+    };
+    status.cluster_id.parse().into_iter().for_each(expect_cluster);
+    let nodes = status.nodes.iter().filter(|node| node.state != "out" && status.nodes.len() > 1);
+    let nodes = nodes.map(|node| node.addr.clone()).collect();
+    Ok((non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")), nodes))
 }
 
 /// Opens and empties the file before anything is sent, so that a failure is known early and old ids are gone.

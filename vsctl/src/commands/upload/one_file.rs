@@ -1,6 +1,6 @@
 //! Uploads one file.
 
-use std::io;
+use std::{fs, io, path::PathBuf, time::Duration};
 
 use vs_client::cli::config_file;
 use vs_core::{
@@ -14,12 +14,12 @@ use super::{
     files::Input,
     limits::{RateLimiter, RetryBudget},
     options::{VideoOptions, WaitUntil},
-    resume::{ResumeFile, ResumeKey, new_upload},
+    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, record_of_other_cluster},
     send::{Source, Uploader, session_failure},
     source::{FileSource, StreamSource},
 };
 use crate::{
-    app::App,
+    app::{App, command_line_without},
     output::{
         human,
         progress::{ProgressReporter, ProgressTask},
@@ -31,6 +31,7 @@ use crate::{
 
 /// File name for standard input.
 const STDIN_NAME: &str = "stdin";
+pub(crate) const DUPLICATE: &str = "the library had the same bytes already";
 
 /// Options that all files of a command share.
 #[derive(Debug)]
@@ -42,6 +43,10 @@ pub(crate) struct TransferOptions {
     pub(crate) resumable: bool,
     /// The cluster in the key of resume records.
     pub(crate) cluster: String,
+    /// Nodes to go on with when no endpoint answers.
+    pub(crate) nodes: Vec<String>,
+    /// The paths of the command line.
+    pub(crate) roots: Vec<PathBuf>,
     /// The session to resume, if it was named.
     pub(crate) session: Option<UploadId>,
 }
@@ -55,15 +60,17 @@ pub(crate) struct UploadOutcome {
     pub(crate) failure: Option<Failure>,
 }
 
+/// `is_alone`: it is the only file of the command, and says what an interruption means.
 pub(crate) async fn upload_file(
     input: &Input,
+    is_alone: bool,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     app: &App,
 ) -> UploadOutcome {
     let path = input.name();
     let mut outcome = UploadOutcome { path, session: None, bytes: 0, sha256: None, failure: None };
-    match Box::pin(upload_input(input, transfer, reporter, app, &mut outcome)).await {
+    match Box::pin(upload_input(input, is_alone, transfer, reporter, app, &mut outcome)).await {
         Ok(session) => {
             outcome.failure = session_failure(&session);
             if session.size > 0 {
@@ -80,6 +87,7 @@ pub(crate) async fn upload_file(
 
 async fn upload_input(
     input: &Input,
+    is_alone: bool,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     app: &App,
@@ -95,8 +103,15 @@ async fn upload_input(
         }
     };
     let mut known_hash = None;
+    let mut options = transfer.options.clone();
+    let (cluster, endpoints) = (transfer.cluster.parse().ok(), app.connection.endpoints.value.clone());
+    let mut new_record =
+        ResumeRecord { upload: new_upload(), path: PathBuf::new(), node_addr: String::new(), cluster, endpoints };
     let (mut resume_file, mut record) = (None, None);
     if let Source::File(file) = &source {
+        options = options.for_file(&file.path, &transfer.roots);
+        new_record.path = file.path.canonicalize().unwrap_or_default();
+        check_same_cluster(&new_record, transfer.resumable)?;
         outcome.bytes = file.version.size;
         known_hash = file.hash_if_short().await?;
         outcome.sha256 = known_hash.map(|hash| hash.to_string());
@@ -105,7 +120,7 @@ async fn upload_input(
             record = resume_file.as_mut().and_then(ResumeFile::read);
         }
     }
-    let upload = transfer.session.or(record.as_ref().map(|record| record.upload)).unwrap_or_else(new_upload);
+    let upload = transfer.session.or(record.as_ref().map(|record| record.upload)).unwrap_or(new_record.upload);
     let client = match record.as_ref().map(|record| record.node_addr.clone()).filter(|addr| !addr.is_empty()) {
         // first the node that had the bytes; other nodes know which one has them now
         Some(addr) => {
@@ -114,17 +129,24 @@ async fn upload_input(
         }
         None => app.node_client().await?,
     };
-    app.set_interrupt_message(Some(interrupt_message(input, resume_file.is_some(), upload)));
+    if is_alone {
+        app.set_interrupt_message(Some(interrupt_message(input, resume_file.is_some(), upload)));
+    }
     let task: ProgressTask = reporter.task(&outcome.path);
     let mut uploader = Uploader {
         app,
-        options: &transfer.options,
+        options: &options,
+        nodes: &transfer.nodes,
+        is_alone,
+        may_start_over: transfer.session.is_none(),
+        sending_time: Duration::ZERO,
+        host_lost_at: None,
         limiter: &transfer.limiter,
         task: &task,
         source: source.clone(),
         file_name: &file_name,
         upload,
-        resume_file,
+        resume_file: resume_file.map(|file| (file, new_record)),
         is_resumed: record.is_some(),
         known_hash,
         client,
@@ -140,6 +162,19 @@ async fn upload_input(
         }
     }
     result.map_err(|failure| with_resume_hint(failure, input, transfer))
+}
+
+/// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
+fn check_same_cluster(record: &ResumeRecord, is_resuming: bool) -> Result<(), Failure> {
+    let found = config_file::state_dir().ok().and_then(|dir| record_of_other_cluster(&dir, record));
+    let Some((file, cluster)) = found else { return Ok(()) };
+    if !is_resuming {
+        let _ = fs::remove_file(file);
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::OtherCluster, "another library answers than the one that this upload began in")
+        .because(format!("it began in cluster {cluster}; was the node started with an empty data directory?"))
+        .hint(format!("to upload into the new one: `{} --no-resume`", command_line_without("--no-resume"))))
 }
 
 /// Opens the resume record for this file, command and cluster.
@@ -160,7 +195,7 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
     };
     let path = human::shell_quote_path(path);
     if is_resumable {
-        format!("interrupted; run the same command to resume: vsctl upload {path}")
+        format!("interrupted; run the same command to resume: {}", command_line_without("--no-resume"))
     } else {
         format!("interrupted; resume with: vsctl session resume {upload} {path}")
     }
@@ -169,9 +204,8 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
 /// Tells how to resume after a transient failure.
 fn with_resume_hint(failure: Failure, input: &Input, transfer: &TransferOptions) -> Failure {
     match input {
-        Input::File(path) if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable => {
-            let path = human::shell_quote_path(path);
-            failure.hint(format!("run the same command to resume: `vsctl upload {path}`"))
+        Input::File(_) if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable => {
+            failure.hint(format!("run the same command to resume: `{}`", command_line_without("--no-resume")))
         }
         _ => failure,
     }
@@ -212,7 +246,7 @@ impl UploadOutcome {
         let stored = if physical > 0 { format!(" ({} stored)", human::bytes(style, physical)) } else { String::new() };
         words.push(human::bytes(style, logical) + &stored);
         if session.deduplicated {
-            words.push("the library had the same bytes already".to_owned());
+            words.push(DUPLICATE.to_owned());
         } else if self.status() == Some("stored") {
             words.push("stored; its tracks are still being processed".to_owned());
         }
@@ -222,14 +256,14 @@ impl UploadOutcome {
 
 row! {
     pub(crate) struct UploadOutcomeRow(outcome: &UploadOutcome) {
-        path: String = outcome.path.clone(),
+        pub(crate) path: String = outcome.path.clone(),
         pub(crate) status: Option<&'static str> = outcome.status(),
         pub(crate) video_id: Option<String> = outcome.video_id(),
         bytes: u64 = outcome.bytes,
         sha256: Option<String> = outcome.sha256.clone(),
-        deduplicated: bool = outcome.session.as_ref().is_some_and(|session| session.deduplicated),
+        pub(crate) deduplicated: bool = outcome.session.as_ref().is_some_and(|session| session.deduplicated),
         code: Option<&'static str> = outcome.failure.as_ref().map(|failure| failure.code.name()),
-        error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
+        pub(crate) error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
     }
 }
 

@@ -1,6 +1,10 @@
 //! Options of an upload, checked before anything is sent.
 
-use std::{fmt, str::FromStr};
+use std::{
+    fmt,
+    path::{Path, PathBuf},
+    str::FromStr,
+};
 
 use clap::{Args, ValueEnum};
 use vs_core::{
@@ -9,6 +13,8 @@ use vs_core::{
     unit::parse_rate,
 };
 use vs_wire::v1;
+
+use super::naming::{FOLDER_TAG, folder_below, title_from_path};
 
 /// What to do if the library has the same bytes already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -135,6 +141,16 @@ impl VideoOptions {
             return invalid(format!("tag `{}`: key and value have 1 to {TAG_CHARS_MAX} characters", tag.key));
         }
         Ok(())
+    }
+
+    /// With the title and the folder that the path of a file gives, unless they are set. `roots` are the uploaded folders.
+    pub(crate) fn for_file(&self, path: &Path, roots: &[PathBuf]) -> Self {
+        let mut options = Self { title: self.title.clone().or_else(|| title_from_path(path)), ..self.clone() };
+        if self.tags.iter().all(|tag| tag.key != FOLDER_TAG) {
+            options.tags.extend(folder_below(roots, path).map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value }));
+        }
+        // a long path must not cost the upload
+        if options.check().is_ok() { options } else { self.clone() }
     }
 
     /// The title that was given, or the name of the file without its extension.

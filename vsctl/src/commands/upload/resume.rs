@@ -14,7 +14,10 @@ use std::{
 use serde::{Deserialize, Serialize};
 use tracing::warn;
 use uuid::Uuid;
-use vs_core::{hash::Hash, id::UploadId};
+use vs_core::{
+    hash::Hash,
+    id::{ClusterId, UploadId},
+};
 
 /// How long records are kept. Sessions of the server expire sooner.
 const KEEP_FOR: Duration = Duration::from_secs(30 * 86_400);
@@ -35,11 +38,17 @@ pub(crate) struct ResumeKey<'a> {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ResumeRecord {
     pub(crate) upload: UploadId,
-    /// For people who look into the folder.
+    /// Absolute, except in records of earlier builds.
     pub(crate) path: PathBuf,
     /// The node that has the bytes; empty until it is known.
     #[serde(default)]
     pub(crate) node_addr: String,
+    /// The cluster that has the session; none in records of earlier builds.
+    #[serde(default)]
+    pub(crate) cluster: Option<ClusterId>,
+    /// Where the command looked for it.
+    #[serde(default)]
+    pub(crate) endpoints: Vec<String>,
 }
 
 /// The file of a record, locked while this value exists.
@@ -93,6 +102,18 @@ impl ResumeFile {
     }
 }
 
+/// A record of an unfinished upload of this file to the same endpoints, when another cluster answered there.
+pub(crate) fn record_of_other_cluster(state_dir: &Path, new: &ResumeRecord) -> Option<(PathBuf, ClusterId)> {
+    let now = new.cluster?;
+    fs::read_dir(state_dir.join("uploads")).ok()?.flatten().find_map(|file| {
+        let old: ResumeRecord = serde_json::from_slice(&fs::read(file.path()).ok()?).ok()?;
+        let cluster = old
+            .cluster
+            .filter(|cluster| *cluster != now && (&old.path, &old.endpoints) == (&new.path, &new.endpoints))?;
+        Some((file.path(), cluster))
+    })
+}
+
 fn delete_old(folder: &Path) {
     let is_old = |path: &Path| {
         let modified = fs::metadata(path).and_then(|metadata| metadata.modified()).ok();
@@ -122,8 +143,13 @@ mod tests {
     fn the_same_command_finds_its_session_again() {
         let dir = tempfile::tempdir().unwrap();
         let video = Path::new("/videos/a.mp4");
-        let record =
-            ResumeRecord { upload: UploadId::from_random([7; 16]), path: video.into(), node_addr: "h:1".to_owned() };
+        let record = ResumeRecord {
+            cluster: None,
+            endpoints: Vec::new(),
+            upload: UploadId::from_random([7; 16]),
+            path: video.into(),
+            node_addr: "h:1".to_owned(),
+        };
         let mut entry = ResumeFile::open(dir.path(), &key(video, 9)).unwrap();
         assert_eq!(entry.read(), None);
         entry.write(&record);

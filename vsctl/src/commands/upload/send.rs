@@ -1,4 +1,5 @@
 //! Sends one upload: begin, append, finish, watch. When the connection breaks, it starts again from the server's offset.
+//! When the node with the bytes is lost, it starts over on another one.
 
 use std::{
     pin::pin,
@@ -17,6 +18,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{NodeId, UploadId},
+    state::NodeState,
 };
 use vs_wire::{
     failure_from_status, failure_from_wire,
@@ -24,17 +26,18 @@ use vs_wire::{
 };
 
 use super::{
+    append::{AbortOnDrop, SendResult, Watchdog, send_pieces},
     limits::{RateLimiter, RetryBudget},
     options::{VideoOptions, WaitUntil},
-    resume::{ResumeFile, ResumeRecord},
+    resume::{ResumeFile, ResumeRecord, new_upload},
     source::{FileSource, Pieces, StreamSource},
 };
 use crate::{app::App, output::progress::ProgressTask};
 
-/// How long a stream may move no data before it is replaced.
-const STALL_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long the sending task may take to end after the server has ended the stream.
-const SENDER_TIMEOUT: Duration = Duration::from_secs(1);
+/// The longest wait for the node with the bytes, while another node could take them again.
+const HOST_WAIT_MAX: Duration = Duration::from_secs(20);
+/// How long a watch may be silent before it is checked whether that node is still up.
+const HOST_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Messages that wait for the network.
 const QUEUE_LENGTH: usize = 2;
 
@@ -54,7 +57,7 @@ pub(crate) struct Uploader<'a> {
     pub(crate) file_name: &'a str,
     pub(crate) upload: UploadId,
     /// None when the upload cannot be resumed by a later command.
-    pub(crate) resume_file: Option<ResumeFile>,
+    pub(crate) resume_file: Option<(ResumeFile, ResumeRecord)>,
     /// Whether the session is from an earlier command. It may have ended since.
     pub(crate) is_resumed: bool,
     /// The hash of the file, if it is known before sending.
@@ -62,15 +65,22 @@ pub(crate) struct Uploader<'a> {
     pub(crate) client: Client,
     pub(crate) retry_budget: RetryBudget,
     pub(crate) has_begun: bool,
+    /// Nodes to go on with when no endpoint answers.
+    pub(crate) nodes: &'a [String],
+    /// Whether it is the only file of its command.
+    pub(crate) is_alone: bool,
+    /// Not if the user named the session: a new one would lack its options.
+    pub(crate) may_start_over: bool,
+    /// How long this command took to send the bytes that the session has.
+    pub(crate) sending_time: Duration,
+    /// Since when the node with the bytes does not answer.
+    pub(crate) host_lost_at: Option<Instant>,
 }
 
 impl Uploader<'_> {
     /// Sends the whole upload, and waits for the state that was asked for.
     pub(crate) async fn run(&mut self, wait: WaitUntil) -> Result<v1::Session, Failure> {
-        let result = match self.send_with_retries().await {
-            Ok(session) => self.watch(session, wait).await,
-            Err(failure) => Err(failure),
-        };
+        let result = self.send_and_watch(wait).await;
         let is_over = match &result {
             // once all bytes are sent, the cluster finishes the upload itself
             Ok(_) => true,
@@ -78,12 +88,55 @@ impl Uploader<'_> {
                 self.abort().await;
                 true
             }
-            Err(failure) => !failure.code.is_retryable() && failure.code != ErrorCode::Unreachable,
+            Err(failure) => !failure.code.is_retryable() && failure.code != ErrorCode::OtherCluster,
         };
-        if let Some(file) = self.resume_file.take().filter(|_| is_over) {
+        if let Some((file, _)) = self.resume_file.take().filter(|_| is_over) {
             file.delete();
         }
         result
+    }
+
+    async fn send_and_watch(&mut self, wait: WaitUntil) -> Result<v1::Session, Failure> {
+        loop {
+            let session = self.send_with_retries().await?;
+            if let Some(session) = self.watch(session, wait).await? {
+                return Ok(session);
+            }
+        }
+    }
+
+    /// Gives up a session whose node does not answer, once that has lasted as long as sending its bytes again would. Returns
+    /// whether it did: the next attempt begins a new session on the node that answers.
+    async fn leave_lost_host(&mut self, session: &v1::Session) -> bool {
+        let waited = self.host_lost_at.get_or_insert_with(Instant::now).elapsed();
+        // acknowledged bytes of standard input cannot be read again
+        let has_all_bytes = matches!(self.source, Source::File(_)) || self.sending_time.is_zero();
+        // the cluster refuses the abort once the original is stored, and then goes on by itself
+        if !self.may_start_over
+            || !has_all_bytes
+            || waited < self.sending_time.min(HOST_WAIT_MAX)
+            || !self.abort().await
+        {
+            return false;
+        }
+        self.task.note(&format!("{} does not answer: sending to {}", NodeId(session.node), self.client.addr()));
+        (self.upload, self.is_resumed) = (new_upload(), false);
+        (self.sending_time, self.host_lost_at) = (Duration::ZERO, None);
+        self.retry_budget.reset();
+        true
+    }
+
+    /// Whether only the spool of a node that is silent has the bytes.
+    async fn is_host_silent(&self, session: &v1::Session) -> bool {
+        if !matches!(session.state(), SessionState::Probing | SessionState::Storing)
+            || session.node_addr == self.client.addr()
+        {
+            return false;
+        }
+        let nodes = self.call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default())).await;
+        nodes.is_ok_and(|nodes| {
+            nodes.items.iter().any(|node| node.id == session.node && !NodeState::from_name(&node.state).is_up())
+        })
     }
 
     async fn send_with_retries(&mut self) -> Result<v1::Session, Failure> {
@@ -101,8 +154,11 @@ impl Uploader<'_> {
         self.task.note(&format!("waiting: {}", failure.what));
         self.retry_budget.backoff_or_fail(failure).await?;
         let mut endpoints = vec![self.client.addr().to_owned()];
-        endpoints
-            .extend(self.app.connection.endpoints.value.iter().filter(|addr| *addr != self.client.addr()).cloned());
+        for addr in self.app.connection.endpoints.value.iter().chain(self.nodes) {
+            if !endpoints.contains(addr) {
+                endpoints.push(addr.clone());
+            }
+        }
         match self.app.connect_to(&endpoints).await {
             Ok(client) => self.client = client,
             // the next attempt fails too, and is retried
@@ -117,7 +173,7 @@ impl Uploader<'_> {
         if self.is_resumed && self.has_ended(&session).await? {
             info!(upload = %self.upload, "the earlier session has ended, starting a new one");
             self.is_resumed = false;
-            self.upload = super::resume::new_upload();
+            self.upload = new_upload();
             self.save_resume_record(&session.node_addr);
             session = self.begin().await?;
         }
@@ -129,7 +185,10 @@ impl Uploader<'_> {
         let unreachable = self.connect_to_upload_host(&session).await.err();
         match (self.send(session.durable_offset).await, unreachable) {
             // this node is not the one that has the bytes
-            (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => Err(unreachable),
+            (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => {
+                self.leave_lost_host(&session).await;
+                Err(unreachable)
+            }
             (result, _) => result,
         }
     }
@@ -184,12 +243,9 @@ impl Uploader<'_> {
     }
 
     fn save_resume_record(&mut self, node_addr: &str) {
-        if let (Some(resume_file), Source::File(file)) = (&mut self.resume_file, &self.source) {
-            resume_file.write(&ResumeRecord {
-                upload: self.upload,
-                path: file.path.clone(),
-                node_addr: node_addr.to_owned(),
-            });
+        if let Some((file, record)) = &mut self.resume_file {
+            (record.upload, record.node_addr) = (self.upload, node_addr.to_owned());
+            file.write(record);
         }
     }
 
@@ -207,7 +263,7 @@ impl Uploader<'_> {
                 Ok(())
             }
             Err(failure) => {
-                let what = format!("{} has this upload but cannot be reached", NodeId(session.node));
+                let what = format!("{} was receiving this upload and cannot be reached", NodeId(session.node));
                 Err(Failure { why: failure.why, ..Failure::new(ErrorCode::Unreachable, what) })
             }
         }
@@ -269,12 +325,14 @@ impl Uploader<'_> {
                 () = watchdog.tick() => watchdog.check(from)?,
             }
         };
-        let mut durable = from;
+        let (mut durable, mut acknowledged_at) = (from, Instant::now());
         loop {
             tokio::select! {
                 ack = acks.message() => match ack.map_err(|status| failure(&status))? {
                     Some(ack) => {
                         durable = ack.durable_offset.max(durable);
+                        self.sending_time += std::mem::replace(&mut acknowledged_at, Instant::now()).elapsed();
+                        self.host_lost_at = None;
                         watchdog.reset();
                         self.retry_budget.reset();
                         self.task.set(durable, self.size().unwrap_or(0));
@@ -312,26 +370,37 @@ impl Uploader<'_> {
         self.call("Finish", self.client.upload().finish(request)).await
     }
 
-    /// Watches the session until it has reached the state to wait for, or has ended.
-    async fn watch(&mut self, mut session: v1::Session, wait: WaitUntil) -> Result<v1::Session, Failure> {
-        self.app.set_interrupt_message(Some(
-            "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`".to_owned(),
-        ));
-        loop {
+    /// Watches the session until it has reached the state to wait for, or has ended. None if it was given up.
+    async fn watch(&mut self, mut session: v1::Session, wait: WaitUntil) -> Result<Option<v1::Session>, Failure> {
+        let sent = "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`";
+        let while_sending = self.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
+        let watched = self.upload;
+        while self.upload == watched {
             self.show(&session);
             if is_reached(&session, wait) {
-                return Ok(session);
+                return Ok(Some(session));
             }
             if let Err(failure) = self.watch_once(&mut session, wait).await {
                 self.reconnect(failure).await?;
             }
         }
+        if let Some(message) = while_sending {
+            self.app.set_interrupt_message(message);
+        }
+        Ok(None)
     }
 
     async fn watch_once(&mut self, session: &mut v1::Session, wait: WaitUntil) -> Result<(), Failure> {
         let request = v1::WatchRequest { upload: session.upload.clone() };
         let mut states = self.call("Watch", self.client.upload().watch(request)).await?;
-        while let Some(state) = states.message().await.map_err(|status| failure(&status))? {
+        loop {
+            let Ok(message) = tokio::time::timeout(HOST_CHECK_INTERVAL, states.message()).await else {
+                if self.is_host_silent(session).await && self.leave_lost_host(session).await {
+                    return Ok(());
+                }
+                continue;
+            };
+            let Some(state) = message.map_err(|status| failure(&status))? else { break };
             *session = state;
             self.retry_budget.reset();
             self.show(session);
@@ -366,13 +435,12 @@ impl Uploader<'_> {
         }
     }
 
-    /// Cancels the session. If that fails, the session expires.
-    async fn abort(&self) {
+    /// Cancels the session, and returns whether it did. Otherwise the session expires.
+    async fn abort(&self) -> bool {
         let request = v1::SessionRef { upload: self.upload.to_string(), dry_run: false };
         let abort = |client: Client, request| async move { client.upload().abort(request).await };
-        if let Err(failure) = self.app.mutate("Abort", request, abort).await {
-            debug!(what = failure.what, "cannot cancel the session; it will expire");
-        }
+        let aborted = self.app.mutate_via("Abort", &self.client, request, abort).await;
+        aborted.inspect_err(|failure| debug!(what = failure.what, "cannot cancel the session; it will expire")).is_ok()
     }
 
     fn call<T>(
@@ -427,95 +495,6 @@ fn failure(status: &tonic::Status) -> Failure {
 fn transport_failure(status: &tonic::Status) -> Option<tonic::Status> {
     let is_about_connection = status.code() == tonic::Code::Internal && std::error::Error::source(status).is_some();
     is_about_connection.then(|| tonic::Status::unavailable(status.message()))
-}
-
-/// Sends pieces at the limited rate.
-async fn send_pieces(
-    mut pieces: Pieces,
-    queue: mpsc::Sender<v1::AppendRequest>,
-    upload: String,
-    limiter: RateLimiter,
-    sent: Arc<AtomicU64>,
-) -> Result<SendResult, Failure> {
-    let mut upload = Some(upload);
-    while let Some(piece) = pieces.recv().await {
-        let piece = piece?;
-        limiter.acquire(piece.data.len()).await;
-        let end = piece.offset + piece.data.len() as u64;
-        let upload = upload.take().unwrap_or_default();
-        let request = v1::AppendRequest { upload, offset: piece.offset, data: piece.data };
-        if queue.send(request).await.is_err() {
-            return Ok(SendResult::Part);
-        }
-        sent.store(end, Ordering::Relaxed);
-    }
-    // the server answers only after a message that names the session
-    if let Some(upload) = upload {
-        let request = v1::AppendRequest { upload, offset: sent.load(Ordering::Relaxed), data: bytes::Bytes::new() };
-        let _ = queue.send(request).await;
-    }
-    Ok(SendResult::All)
-}
-
-/// Whether all pieces were sent. The server may end the stream while standard input is quiet, before its end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SendResult {
-    All,
-    Part,
-}
-
-/// The sending task, which ends when this value is dropped.
-struct AbortOnDrop(tokio::task::JoinHandle<Result<SendResult, Failure>>);
-
-impl AbortOnDrop {
-    /// Waits a short time for the task, since the server has ended the stream already.
-    async fn result(mut self) -> Result<SendResult, Failure> {
-        match tokio::time::timeout(SENDER_TIMEOUT, &mut self.0).await {
-            Ok(Ok(result)) => result,
-            Ok(Err(error)) => Err(Failure::new(ErrorCode::Internal, "the sending task failed").because(error)),
-            Err(_) => Ok(SendResult::Part),
-        }
-    }
-}
-
-impl Drop for AbortOnDrop {
-    fn drop(&mut self) {
-        self.0.abort();
-    }
-}
-
-/// Detects a stream that moves no data although there is some to move.
-struct Watchdog<'a> {
-    sent: &'a AtomicU64,
-    last_sent: u64,
-    last_progress: Instant,
-}
-
-impl<'a> Watchdog<'a> {
-    fn new(sent: &'a AtomicU64) -> Self {
-        Self { sent, last_sent: sent.load(Ordering::Relaxed), last_progress: Instant::now() }
-    }
-
-    fn reset(&mut self) {
-        self.last_progress = Instant::now();
-    }
-
-    async fn tick(&self) {
-        tokio::time::sleep(STALL_TIMEOUT / 8).await;
-    }
-
-    fn check(&mut self, durable: u64) -> Result<(), Failure> {
-        let sent = self.sent.load(Ordering::Relaxed);
-        if sent != self.last_sent || sent <= durable {
-            self.last_sent = sent;
-            self.reset();
-        }
-        if self.last_progress.elapsed() < STALL_TIMEOUT {
-            return Ok(());
-        }
-        let waited = vs_core::unit::human_duration(STALL_TIMEOUT);
-        Err(Failure::new(ErrorCode::Unreachable, format!("the server accepted no data for {waited}")))
-    }
 }
 
 #[cfg(test)]

@@ -148,6 +148,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         limiter: RateLimiter::new(args.transfer.bwlimit),
         resumable: false,
         cluster: String::new(),
+        nodes: Vec::new(),
+        roots: Vec::new(),
         session: Some(id),
     };
     Batch { transfer, jobs: 1, continue_on_error: false, id_file: None }.run(inputs, app).await

@@ -129,13 +129,13 @@ impl admin_server::Admin for FakeDaemon {
         if node.chunks > 0 && !request.lost {
             let job = self.start_node_job("remove", node.id)?;
             let job = (!request.dry_run).then_some(job);
-            return Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job }));
+            return Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job, ..Default::default() }));
         }
         if !request.dry_run {
             "out".clone_into(&mut node.state);
             self.put(&node);
         }
-        Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job: None }))
+        Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job: None, ..Default::default() }))
     }
 
     async fn drain_node(&self, request: Request<v1::DrainNodeRequest>) -> Answer<v1::DrainNodeResponse> {

@@ -1,148 +1,28 @@
-//! `vsctl download`: writes a track to a file. Each chunk and the whole track are checked against their SHA-256.
+//! Writes a track to a file. Each chunk and the whole track are checked against their SHA-256.
 //!
 //! The bytes go to `DEST.part`, which is renamed to DEST once all of it was checked and synced, so DEST is complete or missing.
 //! `--resume` checks what an interrupted download left.
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{self, IsTerminal, Read, Seek, Write},
+    io::{self, Read, Seek, Write},
     path::{Path, PathBuf},
 };
 
-use clap::Args;
-use clap_complete::{ArgValueCompleter, PathCompleter};
 use futures::{StreamExt, TryStreamExt, stream};
-use vs_client::{
-    connect::chunk::ChunkClient,
-    read::{reader::VideoReader, video::VideoManifest},
-};
+use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
-    manifest::{ChunkRef, ORIGINAL_TRACK, Part, Track},
-    text::sanitize,
+    manifest::{ChunkRef, Part, Track},
 };
 
-use crate::{
-    app::App,
-    completion,
-    output::{
-        self, human,
-        progress::ProgressTask,
-        schema::{Schema, keys, row},
-    },
-    tables::video::short_id,
-};
-
-const AFTER_HELP: &str = "\
-Examples:
-  vsctl download 8f3c2a1e
-  vsctl download @last - --track v0 | ffprobe -i -";
+use crate::output::{self, progress::ProgressTask};
 
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;
-/// Longest name of a downloaded file in bytes, without its extension and `.part`.
-const NAME_BYTES_MAX: usize = 200;
 
-/// Get a video's file back, verified byte for byte
-#[derive(Args, Debug)]
-#[command(after_help = AFTER_HELP)]
-pub(crate) struct DownloadArgs {
-    /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
-    /// File or folder to write to, - for stdout [default: the original's name]
-    #[arg(value_name = "DEST", add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
-    dest: Option<PathBuf>,
-    /// Which track: the uploaded file, or one of those `show` lists
-    #[arg(long, value_name = "original|NAME", default_value = ORIGINAL_TRACK)]
-    track: String,
-    /// Continue an interrupted download from DEST.part
-    #[arg(long)]
-    resume: bool,
-    /// Replace DEST if it exists
-    #[arg(long)]
-    force: bool,
-}
-
-row! {
-    struct FileRow(dest: &Path, manifest: &VideoManifest, track: &Track) {
-        path: String = dest.display().to_string(),
-        video_id: String = manifest.id.to_string(),
-        track: String = track.name.clone(),
-        bytes: u64 = track.bytes,
-        sha256: String = track.sha256.to_string(),
-    }
-}
-
-static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: &[] };
-
-pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
-    FILES.check(&app.style)?;
-    let to_stdout = args.dest.as_deref() == Some(Path::new("-"));
-    if to_stdout && args.resume {
-        return Err(Failure::new(ErrorCode::Invalid, "a download to standard output cannot be resumed")
-            .hint("name a file: `vsctl download ID FILE --resume`")
-            .into());
-    }
-    if to_stdout && io::stdout().is_terminal() && !app.dry_run {
-        return Err(Failure::new(ErrorCode::Invalid, "refusing to write video data to the terminal")
-            .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
-            .into());
-    }
-    let name = app.resolve_video(&args.id).await?;
-    let stale = app.connection.stale.value;
-    let reader =
-        VideoReader::new(VideoManifest::load_from(app.cluster(), &name, stale, app.call_timeout()).await?, stale);
-    let manifest = reader.manifest();
-    let track = find_track(&manifest, &args.track)?;
-    let reporter = app.progress_reporter();
-    if to_stdout && !app.dry_run {
-        let task = reporter.task("stdout");
-        let mut sink = Sink::Stdout;
-        TrackDownload { reader: &reader, track, task: &task }.run(&mut sink, 0).await?;
-        return Ok(Exit::Ok);
-    }
-    let dest = destination(&args, &manifest, track)?;
-    let is_complete = args.resume && is_already_downloaded(&dest, track);
-    if !to_stdout && !is_complete {
-        check_free(&dest, args.force)?;
-    }
-    if app.dry_run {
-        let (size, path) = (human::bytes(&app.style, track.bytes), sanitize(&dest.display().to_string()));
-        app.print_plan(&format!("plan: write {size} of track {} to {path}", track.name));
-        return Ok(Exit::Ok);
-    }
-    if !is_complete {
-        let task = reporter.task(&dest.display().to_string());
-        to_file(&reader, track, &dest, &args, &task, app).await?;
-    }
-    drop(reporter);
-    let row = FileRow::new(&dest, &manifest, track);
-    output::item(&app.style, &FILES, &row, |row, style| {
-        let (title, size) = (sanitize(&manifest.video.title), human::bytes(style, track.bytes));
-        format!("✓ {title}  {size}  {}  verified\n", human::text(row, "path"))
-    })?;
-    Ok(Exit::Ok)
-}
-
-fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, Failure> {
-    if let Some(track) = manifest.track(name) {
-        return Ok(track);
-    }
-    let mut failure = if name == ORIGINAL_TRACK {
-        Failure::new(ErrorCode::NotFound, "the original of this video was not kept")
-    } else {
-        Failure::new(ErrorCode::NotFound, format!("no track `{name}`"))
-    };
-    failure.why.extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
-    let id = short_id(&manifest.id.to_string());
-    let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
-    let other = other.map_or("v0", |track| track.name.as_str());
-    Err(failure.hint(format!("get a track: `vsctl download {id} --track {other}`")))
-}
-
-fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
+pub(super) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
     match fs::metadata(dest) {
         // renaming DEST.part would replace a device by a file
         Ok(metadata) if !metadata.is_file() => {
@@ -155,7 +35,7 @@ fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
 }
 
 /// Whether DEST is a complete download of the track.
-fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
+pub(super) fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
     let read = || -> io::Result<bool> {
         let mut file = File::open(dest)?;
         if !file.metadata()?.is_file() || file.metadata()?.len() != track.bytes {
@@ -174,60 +54,31 @@ fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
 
 fn exists(dest: &Path) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("{} exists", dest.display()))
-        .hint("name another file, or add `--force` to replace it")
+        .hint("keep both with `--to FOLDER`, which names files by title; `--force` destroys the one that exists")
 }
 
-/// The path to write to. The default name is that of the uploaded file.
-fn destination(args: &DownloadArgs, manifest: &VideoManifest, track: &Track) -> Result<PathBuf, Failure> {
-    let name = || file_name(&manifest.video.file_name, &manifest.id.to_string(), track);
-    match &args.dest {
-        Some(dest) if dest.is_dir() => Ok(dest.join(name())),
-        Some(dest) if dest.as_os_str().as_encoded_bytes().ends_with(b"/") => {
-            Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", dest.display()))
-                .hint(format!("make it first: `mkdir -p {}`", human::shell_quote_path(dest))))
-        }
-        Some(dest) => Ok(dest.clone()),
-        None => Ok(PathBuf::from(name())),
-    }
+pub(super) async fn to_stdout(reader: &VideoReader, track: &Track, task: &ProgressTask) -> anyhow::Result<()> {
+    TrackDownload { reader, track, task }.run(&mut Sink::Stdout, 0).await
 }
 
-/// A safe file name made from the one that the uploader chose, which may contain a path or control characters.
-fn file_name(uploaded_as: &str, id: &str, track: &Track) -> String {
-    let last = uploaded_as.rsplit(['/', '\\']).next().unwrap_or_default();
-    let safe =
-        |c: char| if c.is_control() || sanitize(c.encode_utf8(&mut [0; 4])).len() != c.len_utf8() { '_' } else { c };
-    let mut name: String = last.chars().map(safe).collect();
-    while name.starts_with(['.', '-', ' ']) {
-        name.remove(0);
-    }
-    let (stem, extension) = match name.rsplit_once('.') {
-        Some((stem, extension)) if !stem.is_empty() && extension.len() <= 8 => (stem, Some(extension)),
-        _ => (name.as_str(), None),
-    };
-    let mut end = stem.len().min(NAME_BYTES_MAX);
-    while !stem.is_char_boundary(end) {
-        end -= 1;
-    }
-    let stem = Some(stem[..end].trim_end()).filter(|stem| !stem.is_empty()).unwrap_or(id);
-    match (track.name.as_str(), extension) {
-        (ORIGINAL_TRACK, Some(extension)) => format!("{stem}.{extension}"),
-        (ORIGINAL_TRACK, None) => stem.to_owned(),
-        (name, _) if track.init.is_empty() => format!("{stem}.{name}.vtt"),
-        (name, _) => format!("{stem}.{name}.mp4"),
-    }
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WriteMode {
+    /// Goes on with `DEST.part`.
+    pub(super) resume: bool,
+    /// Replaces DEST.
+    pub(super) force: bool,
 }
 
-async fn to_file(
+pub(super) async fn to_file(
     reader: &VideoReader,
     track: &Track,
     dest: &Path,
-    args: &DownloadArgs,
+    mode: WriteMode,
     task: &ProgressTask,
-    app: &App,
 ) -> anyhow::Result<()> {
     let part = part_path(dest);
     let fail = |error: io::Error| file_error(&part, "write", &error);
-    let mut file = if args.resume {
+    let mut file = if mode.resume {
         OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&part).map_err(fail)?
     } else {
         // create_new does not follow a link that somebody else has put there
@@ -235,16 +86,14 @@ async fn to_file(
         OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
     };
     let kept = file.metadata().map_err(fail)?.len();
-    let (to, name) = (human::shell_quote_path(dest), human::shell_quote(&track.name));
-    let again = format!("vsctl download {} {to} --track {name} --resume", reader.manifest().id);
-    app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
+
     file.rewind().map_err(fail)?;
     let mut sink = Sink::File { file, path: part.clone() };
     TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
     if let Sink::File { file, .. } = sink {
         file.sync_all().map_err(fail)?;
     }
-    put_in_place(&part, dest, args.force)?;
+    put_in_place(&part, dest, mode.force)?;
     Ok(())
 }
 
@@ -271,7 +120,7 @@ fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
 }
 
-fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
+pub(super) fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
     let what = format!("cannot {action} {}", path.display());
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
@@ -391,34 +240,7 @@ impl TrackDownload<'_> {
 
 #[cfg(test)]
 mod tests {
-    use vs_core::manifest::TrackKind;
-
     use super::*;
-
-    fn track(name: &str, init: &[u8]) -> Track {
-        Track { init: init.to_vec(), ..Track::new(name, TrackKind::Original, "") }
-    }
-
-    #[test]
-    fn file_names_cannot_escape_the_folder() {
-        let original = track(ORIGINAL_TRACK, b"");
-        for (uploaded_as, expected) in [
-            ("video.mp4", "video.mp4"),
-            ("../../etc/passwd", "passwd"),
-            ("C:\\x\\video.mp4", "video.mp4"),
-            ("..", "id"),
-            ("", "id"),
-            (".bashrc", "bashrc"),
-            ("-rf.mp4", "rf.mp4"),
-            ("a\x1b[2J\n\u{202e}.mp4", "a_[2J__.mp4"),
-            ("名前 'q' $x.mkv", "名前 'q' $x.mkv"),
-        ] {
-            assert_eq!(file_name(uploaded_as, "id", &original), expected, "{uploaded_as:?}");
-        }
-        assert!(file_name(&"é".repeat(400), "id", &original).len() <= NAME_BYTES_MAX);
-        assert_eq!(file_name("video.mkv", "id", &track("v0", b"init")), "video.v0.mp4");
-        assert_eq!(file_name("video.mkv", "id", &track("s0", b"")), "video.s0.vtt");
-    }
 
     #[test]
     fn files_are_overwritten_only_with_force() {

@@ -1,0 +1,291 @@
+//! `vsctl download`: one video to a file, or several into a folder.
+
+mod file;
+mod names;
+
+use std::{
+    collections::HashSet,
+    fs,
+    io::{self, IsTerminal},
+    path::{Path, PathBuf},
+};
+
+use clap::Args;
+use clap_complete::{ArgValueCompleter, PathCompleter};
+use vs_client::{
+    cli::{LAST_VIDEO, failure_from_chain},
+    connect::Client,
+    read::{reader::VideoReader, video::VideoManifest},
+};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    manifest::{ORIGINAL_TRACK, Track},
+    text::sanitize,
+};
+use vs_wire::v1;
+
+use super::{ls::all_videos, upload::naming::FOLDER_TAG};
+use crate::{
+    app::{App, command_line_without, exit_for_batch},
+    completion,
+    output::{
+        self, human,
+        schema::{Schema, keys, row},
+    },
+    tables::video::short_id,
+};
+use file::{WriteMode, check_free, file_error, is_already_downloaded};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl download 8f3c2a1e film.mp4
+  vsctl download --all --to /media/usb/films
+  vsctl download @last - --track v0 | ffprobe -i -
+
+In the folder of --to, files are named by title and numbered where names meet.
+Nothing is replaced there, and the same command resumes.";
+
+/// Get the files of videos back, verified byte for byte
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct DownloadArgs {
+    /// Ids, unique prefixes, exact titles or @last. A second word that names no other video is the file to write, - for stdout
+    #[arg(value_name = "ID", required_unless_present = "all", add = ArgValueCompleter::new(completion::videos))]
+    words: Vec<PathBuf>,
+    /// Folder to write to; for one video also a file with an extension
+    #[arg(long, value_name = "DIR", add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
+    to: Option<PathBuf>,
+    /// Every video that is not in the trash
+    #[arg(long, requires = "to", conflicts_with = "words")]
+    all: bool,
+    /// The tag that names subfolders; `upload -r` sets `folder`
+    #[arg(long, value_name = "K", default_value = FOLDER_TAG, requires = "to")]
+    folder_tag: String,
+    /// Which track: the uploaded file, or one of those `show` lists
+    #[arg(long, value_name = "NAME", default_value = ORIGINAL_TRACK)]
+    track: String,
+    /// Continue an interrupted download of one file
+    #[arg(long)]
+    resume: bool,
+    /// Replace the one file if it exists
+    #[arg(long)]
+    force: bool,
+}
+
+row! {
+    struct FileRow(dest: &Path, manifest: &VideoManifest, track: &Track) {
+        path: String = dest.display().to_string(),
+        video_id: String = manifest.id.to_string(),
+        track: String = track.name.clone(),
+        bytes: u64 = track.bytes,
+        sha256: String = track.sha256.to_string(),
+    }
+}
+
+static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: &[] };
+
+pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+    FILES.check(&app.style)?;
+    let mut ids: Vec<_> = args.words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+    let is_file = |to: &Path| is_stdout(to) || to.is_file() || (to.extension().is_some() && !is_folder(to));
+    match (&ids[..], args.to.as_deref()) {
+        ([id], to) if to.is_none_or(is_file) => return download_one(id, to, &args, app).await,
+        ([id, second], None) if !is_other_video(id, second, app).await? => {
+            return download_one(id, Some(&args.words[1]), &args, app).await;
+        }
+        (_, Some(to)) if is_stdout(to) || to.is_file() => {
+            return Err(Failure::new(ErrorCode::Invalid, "several videos do not go into one file")
+                .hint("name a folder: `--to DIR`")
+                .into());
+        }
+        _ => {}
+    }
+    if args.all {
+        // oldest first, so that a later run gives the same numbers
+        ids = all_videos(app).await?.into_iter().rev().map(|video| video.id).collect();
+    }
+    download_into_folder(&ids, &args, app).await
+}
+
+fn is_stdout(path: &Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+fn is_folder(path: &Path) -> bool {
+    path.is_dir() || path.as_os_str().as_encoded_bytes().ends_with(b"/")
+}
+
+/// Whether the second word is id or title of another video. The name of an uploaded file is a file here.
+async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Failure> {
+    if is_stdout(Path::new(second)) || is_folder(Path::new(second)) {
+        return Ok(false);
+    }
+    let get = async |typed: &str| {
+        let request = v1::GetVideoRequest {
+            video: app.resolve_video(typed).await?,
+            consistency: app.consistency(),
+            measure: false,
+        };
+        let get = |client: Client, request| async move { client.meta().get_video(request).await };
+        Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
+    };
+    match get(second).await {
+        Ok(video) if video.file_name == second && video.title != second => Ok(false),
+        Ok(video) => Ok(second == LAST_VIDEO || get(first).await?.id != video.id),
+        Err(failure) if failure.code == ErrorCode::Ambiguous => Ok(Path::new(second).extension().is_none()),
+        Err(failure) if failure.code == ErrorCode::NotFound => Ok(false),
+        Err(failure) => Err(failure),
+    }
+}
+
+async fn open_video(typed: &str, app: &App) -> Result<VideoReader, Failure> {
+    let (name, stale) = (app.resolve_video(typed).await?, app.connection.stale.value);
+    Ok(VideoReader::new(VideoManifest::load_from(app.cluster(), &name, stale, app.call_timeout()).await?, stale))
+}
+
+async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+    let to_stdout = dest.is_some_and(is_stdout);
+    if to_stdout && args.resume {
+        return Err(Failure::new(ErrorCode::Invalid, "a download to standard output cannot be resumed")
+            .hint("name a file: `vsctl download ID FILE --resume`")
+            .into());
+    }
+    if to_stdout && io::stdout().is_terminal() && !app.dry_run {
+        return Err(Failure::new(ErrorCode::Invalid, "refusing to write video data to the terminal")
+            .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
+            .into());
+    }
+    let reader = open_video(id, app).await?;
+    let manifest = reader.manifest();
+    let track = find_track(&manifest, &args.track)?;
+    if to_stdout && !app.dry_run {
+        file::to_stdout(&reader, track, &app.progress_reporter().task("stdout")).await?;
+        return Ok(Exit::Ok);
+    }
+    let dest = destination(dest, &manifest, track)?;
+    if !(args.resume && is_already_downloaded(&dest, track)) {
+        if !to_stdout {
+            check_free(&dest, args.force)?;
+        }
+        let (to, name) = (human::shell_quote_path(&dest), human::shell_quote(&track.name));
+        let force = if args.force { " --force" } else { "" };
+        let again = format!("vsctl download {} {to} --track {name}{force} --resume", manifest.id);
+        app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
+        write_file(&reader, track, &dest, WriteMode { resume: args.resume, force: args.force }, app).await?;
+    }
+    if !app.dry_run {
+        let row = FileRow::new(&dest, &manifest, track);
+        output::item(&app.style, &FILES, &row, |_, _| summary(&manifest, &row, "verified", app))?;
+    }
+    Ok(Exit::Ok)
+}
+
+/// The path to write one video to. The default name is that of the uploaded file.
+fn destination(dest: Option<&Path>, manifest: &VideoManifest, track: &Track) -> Result<PathBuf, Failure> {
+    let name = || names::file_name(&manifest.video.file_name, &manifest.id.to_string(), track);
+    match dest {
+        Some(dest) if dest.is_dir() => Ok(dest.join(name())),
+        Some(dest) if is_folder(dest) => {
+            Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", dest.display()))
+                .hint(format!("make it first: `mkdir -p {}`", human::shell_quote_path(dest))))
+        }
+        Some(dest) => Ok(dest.to_owned()),
+        None => Ok(PathBuf::from(name())),
+    }
+}
+
+/// Goes on after a video that fails, unless the disk is full.
+async fn download_into_folder(ids: &[String], args: &DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+    if args.force {
+        app.print_message(
+            "! --force is for one file: in a folder nothing is replaced, and names that meet are numbered",
+        );
+    }
+    app.set_interrupt_message(Some(format!("interrupted; resume with: {}", command_line_without("--force"))));
+    let (mut rows, mut failures, mut taken) = (Vec::new(), Vec::new(), HashSet::new());
+    for id in ids {
+        match download_by_title(id, args, &mut taken, app).await {
+            Ok(row) => rows.push(row),
+            Err(error) => {
+                match failure_from_chain(error.chain()).filter(|failure| failure.code != ErrorCode::NoSpace) {
+                    Some(failure) => failures.push(Failure { what: format!("{id}: {}", failure.what), ..failure }),
+                    None => return Err(error),
+                }
+            }
+        }
+    }
+    if !app.style.is_plain() {
+        output::list(&app.style, &FILES, &rows, None)?;
+    }
+    exit_for_batch(failures, rows.len(), app)
+}
+
+/// Takes the first name that is free or has these bytes already. `taken` has the paths of the videos before.
+async fn download_by_title(
+    id: &str,
+    args: &DownloadArgs,
+    taken: &mut HashSet<PathBuf>,
+    app: &App,
+) -> anyhow::Result<FileRow> {
+    let reader = open_video(id, app).await?;
+    let manifest = reader.manifest();
+    let track = find_track(&manifest, &args.track)?;
+    let root = args.to.as_deref().unwrap_or(Path::new("."));
+    let is_usable = |path: &PathBuf| {
+        !taken.contains(path) && (path.symlink_metadata().is_err() || is_already_downloaded(path, track))
+    };
+    let dest =
+        names::paths_by_title(root, &args.folder_tag, &manifest.video, track).find(is_usable).unwrap_or_default();
+    taken.insert(dest.clone());
+    let is_complete = dest.exists();
+    if !is_complete {
+        if let Some(folder) = dest.parent().filter(|_| !app.dry_run) {
+            fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
+        }
+        write_file(&reader, track, &dest, WriteMode { resume: true, force: false }, app).await?;
+    }
+    let row = FileRow::new(&dest, &manifest, track);
+    if app.style.is_plain() && !app.dry_run {
+        output::write(&summary(&manifest, &row, if is_complete { "was there, verified" } else { "verified" }, app))?;
+    }
+    Ok(row)
+}
+
+/// Writes the file, or with `--dry-run` says that it would.
+async fn write_file(
+    reader: &VideoReader,
+    track: &Track,
+    dest: &Path,
+    mode: WriteMode,
+    app: &App,
+) -> anyhow::Result<()> {
+    let path = dest.display().to_string();
+    if app.dry_run {
+        let size = human::bytes(&app.style, track.bytes);
+        app.print_plan(&format!("plan: write {size} of track {} to {}", track.name, sanitize(&path)));
+        return Ok(());
+    }
+    let reporter = app.progress_reporter();
+    file::to_file(reader, track, dest, mode, &reporter.task(&path)).await
+}
+
+fn summary(manifest: &VideoManifest, row: &FileRow, outcome: &str, app: &App) -> String {
+    let (title, size) = (sanitize(&manifest.video.title), human::bytes(&app.style, row.bytes));
+    format!("✓ {title}  {size}  {}  {outcome}\n", sanitize(&row.path))
+}
+
+fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, Failure> {
+    if let Some(track) = manifest.track(name) {
+        return Ok(track);
+    }
+    let mut failure = if name == ORIGINAL_TRACK {
+        Failure::new(ErrorCode::NotFound, "the original of this video was not kept")
+    } else {
+        Failure::new(ErrorCode::NotFound, format!("no track `{name}`"))
+    };
+    failure.why.extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
+    let id = short_id(&manifest.id.to_string());
+    let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
+    let other = other.map_or("v0", |track| track.name.as_str());
+    Err(failure.hint(format!("get a track: `vsctl download {id} --track {other}`")))
+}

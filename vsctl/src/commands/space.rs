@@ -1,0 +1,107 @@
+//! `vsctl df`: what was uploaded, what is stored of it, and what the disks have left. `vsctl status` shows the same.
+
+use std::time::Duration;
+
+use clap::Args;
+use serde_json::Value;
+use vs_core::{error::Exit, text::copies_on_nodes, unit::human_duration};
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    output::{
+        self,
+        human::{self, number, timestamp},
+        schema::{Schema, keys, row},
+        style::Style,
+    },
+};
+
+/// With fewer nodes than this, each has a copy of everything.
+const REPLICAS: usize = 3;
+
+/// Show disk space: used, free, and what comes back when
+#[derive(Args, Debug)]
+#[command(after_help = "Examples:\n  vsctl df\n  vsctl df -o json")]
+pub(crate) struct DfArgs {}
+
+/// A figure of all nodes that were not removed.
+fn sum(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64) -> u64 {
+    status.nodes.iter().filter(|node| node.state != "out").map(figure).sum()
+}
+
+row! {
+    pub(super) struct SpaceRow(status: &v1::StatusResponse, space: v1::LibrarySpace) {
+        uploaded_bytes: u64 = space.uploaded_bytes,
+        stored_bytes: u64 = status.physical_bytes,
+        original_bytes: u64 = space.original_bytes,
+        track_bytes: u64 = status.logical_bytes.saturating_sub(space.original_bytes),
+        redundancy_bytes: u64 = status.physical_bytes.saturating_sub(status.logical_bytes),
+        nodes: u64 = sum(status, |_| 1),
+        chunk_bytes: u64 = sum(status, |node| node.chunk_bytes),
+        metadata_bytes: u64 = sum(status, |node| node.metadata_bytes),
+        reserve_bytes: u64 = sum(status, |node| node.reserve_bytes),
+        available_bytes: u64 = sum(status, |node| node.disk_room_bytes.filter(|_| node.state != "down").unwrap_or(0)),
+        disk_bytes: u64 = sum(status, |node| node.disk_total_bytes),
+        trash_bytes: u64 = space.trash_bytes,
+        trash_until: Option<String> = timestamp(space.trash_until_ms),
+        /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks that no video has yet.
+        unneeded_bytes: Option<u64> = (status.open_sessions == 0)
+            .then(|| sum(status, |node| node.chunk_bytes).saturating_sub(status.physical_bytes)),
+        reclaim_delay_ms: u64 = space.reclaim_delay_ms,
+    }
+}
+
+static SPACE: Schema = Schema { id: "available_bytes", keys: keys::<SpaceRow>, columns: &[] };
+
+pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
+    SPACE.check(&app.style)?;
+    let status = app.status().await?;
+    app.print_staleness(status.age_ms);
+    let row = SpaceRow::new(&status, status.space.unwrap_or_default());
+    output::item(&app.style, &SPACE, &row, |row, style| space_lines(row, style).join("\n") + "\n")?;
+    Ok(Exit::Ok)
+}
+
+/// When unneeded chunks are deleted. They wait for `drop.delay`, and before that possibly for an earlier wait to end.
+pub(super) fn reclaim_time(delay_ms: u64) -> String {
+    let delay = Duration::from_millis(delay_ms);
+    format!("in about {} to {} (drop.delay)", human_duration(delay), human_duration(delay * 2))
+}
+
+pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
+    let size = |key| human::bytes(style, number(row, key));
+    let mut stored = format!(
+        "stored    {} = {} originals + {} playable tracks",
+        size("stored_bytes"),
+        size("original_bytes"),
+        size("track_bytes")
+    );
+    if number(row, "redundancy_bytes") > 0 {
+        stored += &format!(" + {} copies and parity", size("redundancy_bytes"));
+    }
+    if let Ok(nodes @ 1..REPLICAS) = usize::try_from(number(row, "nodes"))
+        && number(row, "stored_bytes")
+            == number(row, "nodes") * (number(row, "original_bytes") + number(row, "track_bytes"))
+    {
+        stored += &format!(" · {}", copies_on_nodes(nodes));
+    }
+    let parts = ["chunk_bytes", "metadata_bytes", "reserve_bytes"];
+    let used = human::bytes(style, parts.iter().map(|key| number(row, key)).sum());
+    let [chunks, metadata, reserves] = parts.map(size);
+    let mut lines = vec![
+        format!("uploaded  {}", size("uploaded_bytes")),
+        stored,
+        format!("on disk   {used} = {chunks} chunks + {metadata} metadata + {reserves} reserves"),
+        format!("free      {} for chunks, on disks of {}", size("available_bytes"), size("disk_bytes")),
+    ];
+    if number(row, "trash_bytes") > 0 {
+        let until = human::when_of(row, "trash_until", style);
+        lines.push(format!("trash     {} come back {until}, or after a purge", size("trash_bytes")));
+    }
+    if number(row, "unneeded_bytes") > 0 {
+        let when = reclaim_time(number(row, "reclaim_delay_ms"));
+        lines.push(format!("unneeded  {} of purged or moved chunks come back {when}", size("unneeded_bytes")));
+    }
+    lines
+}
