@@ -1,9 +1,11 @@
 # What a person types. Each target says what it needs, and installs it where it may.
 #
 #   make demo [FILE=film.mp4]   a film goes in, appears in the library and plays
+#   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make test                   everything CI runs
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, long histories, storms, moves that are struck at every step, a long lab
+#   make mixed                  a cluster of this build and that of the fixtures
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
 #   make mutants                whether the simulator catches each mistake that is made on purpose, and after how many seeds
@@ -15,7 +17,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint fix long sim mutants coverage model fuzz nightly bench need build clean
+.PHONY: help demo install mixed test lint fix long sim mutants coverage model fuzz nightly bench need build clean
 
 # RocksDB is compiled once for this user (.dev/rocksdb.sh) and shared by every target; without it cargo compiles it as usual.
 CARGO = . .dev/env.sh && cargo
@@ -32,6 +34,15 @@ build: need
 
 demo: build
 	@.dev/demo.sh "$(FILE)"
+
+PREFIX ?= /usr/local
+SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)
+
+install: need
+	@$(CARGO) build --release --package vsd --package vsctl --package vsplay --bins
+	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
 
 # the simulator's tests run optimised, in the build that `cargo sim` uses
 test: need
@@ -55,6 +66,9 @@ long: build
 	@$(CARGO) test --package vs-tests --test interrupted -- --ignored --nocapture --test-threads 1
 	@$(CARGO) test --package vs-tests --test lab -- --ignored --nocapture --test-threads 1
 	@$(CARGO) test --package vs-tests --test histories -- --ignored --nocapture --test-threads 1
+
+mixed: build
+	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && export VS_OLD_PROGRAMS && $(CARGO) test --package vs-tests --test mixed_builds
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)

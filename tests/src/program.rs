@@ -11,8 +11,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+use nix::sys::signal::Signal;
 use serde_json::Value;
 
+use crate::process::signal;
 use crate::wait::TIMEOUT;
 
 /// Time between two checks whether a process has ended.
@@ -102,6 +104,12 @@ fn read_all(mut from: impl Read + Send + 'static) -> JoinHandle<Vec<u8>> {
 }
 
 impl Running {
+    /// Presses Ctrl-C, and waits for the end.
+    pub fn interrupt(self) -> Output {
+        signal(self.pid(), Signal::SIGINT);
+        self.wait()
+    }
+
     #[must_use]
     pub fn pid(&self) -> u32 {
         self.child.id()
@@ -151,6 +159,22 @@ pub fn code_of(status: ExitStatus) -> i32 {
 }
 
 impl Output {
+    /// Requires each of these texts on standard output or standard error.
+    #[track_caller]
+    pub fn says(&self, texts: &[&str]) -> &Self {
+        let all = self.out() + &self.err;
+        texts.iter().for_each(|text| assert!(all.contains(text), "it does not say `{text}`: {self}"));
+        self
+    }
+
+    /// What standard error has between this text and the next backtick or the end of the line: a command to follow.
+    #[must_use]
+    #[track_caller]
+    pub fn after(&self, text: &str) -> &str {
+        let (_, rest) = self.err.split_once(text).unwrap_or_else(|| panic!("it does not say `{text}`: {self}"));
+        rest.split(['`', '\n']).next().unwrap_or_default()
+    }
+
     /// Standard output as text.
     #[must_use]
     pub fn out(&self) -> String {

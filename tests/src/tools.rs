@@ -98,6 +98,20 @@ impl Tools {
         program::run(self.command("vsctl").args(args))
     }
 
+    /// Runs a line as a person types it: with the programs in `PATH`, and no endpoint in the environment.
+    pub fn shell(&self, line: &str) -> Output {
+        let mut command = self.with_env(program::bare("sh"));
+        let path = format!("{}:{}", program::build_dir().display(), std::env::var("PATH").unwrap_or_default());
+        program::run(
+            command.args(["-c", line]).env("PATH", path).env_remove("VSCTL_ENDPOINT").env_remove("VSPLAY_ENDPOINT"),
+        )
+    }
+
+    #[must_use]
+    pub fn home(&self) -> &Path {
+        &self.home
+    }
+
     /// Runs `vsplay` with these arguments.
     pub fn vsplay<A: AsRef<OsStr>>(&self, args: &[A]) -> Output {
         program::run(self.command("vsplay").args(args))

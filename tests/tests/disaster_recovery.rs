@@ -158,9 +158,12 @@ fn lost_metadata_is_restored_from_a_saved_snapshot() {
     let plan = vsd(&["snapshot", "load", path, "--dry-run"], &cluster.node(2).data_dir()).ok();
     assert!(plan.out().starts_with("plan: ") && !cluster.node(2).data_dir().exists(), "{plan}");
     let loaded = vsd(&["snapshot", "load", path], &cluster.node(2).data_dir()).ok();
-    assert!(loaded.out().contains("incarnation 1") && !loaded.out().starts_with("n3 "), "it is a new node: {loaded}");
+    assert!(loaded.out().contains("incarnation 1") && loaded.out().starts_with("n1r1 "), "it is a new node: {loaded}");
     cluster.restart(2);
     assert_eq!(cluster.tools(2).show(&id)["id"], id.as_str());
+    for name in ["n1r1", "n281474976710656"] {
+        cluster.tools(2).vsctl(&["node", "show", name]).ok().says(&["n1r1"]);
+    }
     for at in [0, 1] {
         rejoin(&mut cluster, at, 2);
     }

@@ -586,7 +586,9 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
     let _ = tools.upload(&Clip::Standard.path(), &["--title", "Test Card"]);
     let session = node.work_dir().join("session");
     let play = format!("stty rows 30 cols 100; exec {} @last", program::path("vsplay").display());
-    let mut command = tools.terminal(&play);
+    // the flag overrules the variable
+    let mut command = tools.terminal(&format!("{play} --color always"));
+    command.env("NO_COLOR", "1");
     // keys are sent once the picture is shown; until then the pipe stays open
     let mut child = command
         .stdin(std::process::Stdio::piped())
@@ -596,6 +598,7 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
         .expect("script is installed");
     let screen = || String::from_utf8_lossy(&fs::read(&session).unwrap_or_default()).into_owned();
     wait_for("the picture", || (screen().contains('▀') && screen().contains("Test Card")).then_some(()));
+    assert!(screen().contains("48;5;") || screen().contains("48;2;"), "the picture has colours");
     let mut input = child.stdin.take().expect("the stream is a pipe");
     std::io::Write::write_all(&mut input, b" q").expect("the player gets the keys");
     let code =

@@ -63,6 +63,11 @@ impl Dev {
         &self.tools
     }
 
+    #[must_use]
+    pub fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
     /// Its log, with those of its nodes.
     #[must_use]
     pub fn log(&self) -> String {

@@ -6,18 +6,30 @@ use nix::sys::statvfs::statvfs;
 
 use crate::program;
 
-/// A mounted tmpfs; unmounted when dropped.
+/// A mounted file system; unmounted when dropped.
 #[derive(Debug)]
 pub struct Mount(PathBuf);
 
 impl Mount {
-    /// Mounts a file system of this size; `None` where mounting is not allowed.
+    /// Mounts a tmpfs of this size; `None` where mounting is not allowed.
     #[must_use]
     pub fn new(at: &Path, size: &str) -> Option<Self> {
         let mut command = program::bare("mount");
         let output = program::run(command.args(["-t", "tmpfs", "-o", &format!("size={size}"), "tmpfs"]).arg(at));
         if output.code != 0 {
             eprintln!("skipped: mounting is not allowed ({})", output.err.trim());
+            return None;
+        }
+        Some(Self(at.to_owned()))
+    }
+
+    /// Mounts a new btrfs in a file beside the folder; `None` without `mkfs.btrfs` or where mounting is not allowed.
+    #[must_use]
+    pub fn btrfs(at: &Path, size: &str) -> Option<Self> {
+        let script = r#"truncate -s "$1" "$0.img" && mkfs.btrfs -q "$0.img" && mount -o loop "$0.img" "$0""#;
+        let output = program::run(program::bare("sh").args(["-c", script]).arg(at).arg(size));
+        if output.code != 0 {
+            eprintln!("skipped: btrfs cannot be mounted ({})", output.err.trim());
             return None;
         }
         Some(Self(at.to_owned()))

@@ -44,6 +44,8 @@ pub enum FirstStart {
     Bootstrap,
     /// Joins the cluster of the node at this address.
     Join(String),
+    /// Ends with an error, as the systemd unit does.
+    Refuse,
 }
 
 /// A node with its data directory, its log, and a home folder for client programs. Killed when dropped.
@@ -55,6 +57,7 @@ pub struct Node {
     settings: Vec<String>,
     /// A command that runs `vsd`; empty if it runs directly.
     wrapper: Vec<String>,
+    program: PathBuf,
     child: Option<Child>,
     /// Removed when dropped; `None` if the folder belongs to somebody else.
     _root: Option<TempDir>,
@@ -99,7 +102,16 @@ impl Node {
         }
         let settings = settings.iter().map(|setting| (*setting).to_owned()).collect();
         let tools = Tools::new(&folder.join("home"), String::new());
-        Self { folder, first_start, tools, settings, wrapper: Vec::new(), child: None, _root: root }
+        Self {
+            folder,
+            first_start,
+            tools,
+            settings,
+            wrapper: Vec::new(),
+            program: program::path("vsd"),
+            child: None,
+            _root: root,
+        }
     }
 
     /// Starts it for the first time, at a free port of this address. `on_addr` gets the address before the node is
@@ -190,13 +202,28 @@ impl Node {
     /// The `vsd serve` command that starts this node.
     #[must_use]
     pub fn command(&self) -> Command {
-        let mut line = self.wrapper.iter().map(PathBuf::from).chain([program::path("vsd")]);
-        let mut command = program::bare(line.next().expect("the line has a program"));
-        command.args(line).args(["serve", "--listen", self.addr(), "--data-dir"]).arg(self.data_dir());
         match &self.first_start {
-            FirstStart::Bootstrap => command.arg("--bootstrap"),
-            FirstStart::Join(addr) => command.args(["--join", addr]),
-        };
+            FirstStart::Bootstrap => self.vsd_command(&["serve", "--bootstrap"]),
+            FirstStart::Join(addr) => self.vsd_command(&["serve", "--join", addr]),
+            FirstStart::Refuse => self.vsd_command(&["serve"]),
+        }
+    }
+
+    /// Runs `vsd` with these arguments and the configuration of this node, until it ends.
+    pub fn vsd(&self, args: &[&str]) -> program::Output {
+        program::run(&mut self.vsd_command(args))
+    }
+
+    /// Runs another build of `vsd` from the next start on.
+    pub fn set_program(&mut self, program: PathBuf) {
+        self.program = program;
+    }
+
+    fn vsd_command(&self, args: &[&str]) -> Command {
+        let mut line = self.wrapper.iter().map(PathBuf::from).chain([self.program.clone()]);
+        let mut command = program::bare(line.next().expect("the line has a program"));
+        command.args(line).args(args).args(["--listen", self.addr(), "--data-dir"]).arg(self.data_dir());
+        command.env("XDG_STATE_HOME", self.folder.join("home/state"));
         command.args(self.settings.iter().flat_map(|setting| ["--set", setting]));
         command.env("HOME", self.folder.join("home")).env("TMPDIR", self.folder.join("tmp"));
         command

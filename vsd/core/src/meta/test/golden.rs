@@ -175,6 +175,12 @@ fn node_goal_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
+/// What command version 4 added.
+fn rejoin_entries() -> Vec<CommandEntry> {
+    let rejoin = Command::NodeRejoin { key: Uuid::from_u128(8), spec: upgrade::new_spec(), previous: NodeId(1) };
+    [Command::Upgrade { version: 4 }, rejoin].map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
+}
+
 fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
     let mut entries = Vec::new();
     while let Some((length, rest)) = bytes.split_first_chunk() {
@@ -193,6 +199,9 @@ fn commands_of_all_releases_still_decode() {
     assert_eq!(unframed(include_bytes!("../golden/commands-v3.bin")), cluster_entries());
     assert_eq!(unframed(include_bytes!("../golden/commands-v4.bin")), repair_entries());
     assert_eq!(unframed(include_bytes!("../golden/commands-v5.bin")), node_goal_entries());
+    let version_4 = include_bytes!("../golden/commands-v6.bin");
+    assert_eq!(unframed(version_4), rejoin_entries());
+    assert!(version_4.ends_with(&codec::encode(&rejoin_entries()[1])), "it is what this build writes");
 }
 
 #[test]

@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Builds vsd and vsctl of an earlier commit, and prints the folder that holds them: .dev/old-build.sh COMMIT
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. .dev/env.sh
+target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+old="$target/old-$1"
+if [ ! -x "$old/vsctl" ]; then
+  mkdir -p "$old/src"
+  git archive "$1" | tar -x -C "$old/src"
+  # today's profiles compile much faster
+  sed -i '/^\[profile/,$d' "$old/src/Cargo.toml"
+  sed -n '/^\[profile/,$p' Cargo.toml >> "$old/src/Cargo.toml"
+  cargo build --manifest-path "$old/src/Cargo.toml" --target-dir "$old/target" --package vsd --package vsctl --bins >&2
+  cp "$old/target/debug/vsd" "$old/target/debug/vsctl" "$old"
+fi
+echo "$old"

@@ -1,0 +1,135 @@
+//! Everyday use of a library: folders in, finding and naming, folders out, and what takes space.
+
+use std::fs;
+
+use serde_json::Value;
+use vs_tests::{
+    Node, Tools,
+    media::{Clip, numbered},
+    program, sha256,
+    wait::{poll_slowly, wait_for},
+};
+
+/// Makes different videos at these paths of the home folder.
+fn make_files(node: &Node, paths: &[&str]) {
+    for (number, path) in (1..).zip(paths) {
+        let path = node.tools().home().join(path);
+        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("the folder is created");
+        fs::rename(numbered(Clip::Short, number, &node.work_dir()), path).expect("the file is moved");
+    }
+}
+
+fn titles(tools: &Tools, args: &[&str]) -> Vec<Value> {
+    tools.items(args).iter().map(|video| video["title"].clone()).collect()
+}
+
+#[test]
+fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
+    let node = Node::start(&[]);
+    let (tools, release) = (node.tools(), "City.Lights.1931.1080p.BluRay.x264-GRP");
+    let files = [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
+    make_files(&node, &files);
+    let _ = tools.shell("cp in/City* in/copy.mp4 && echo text > in/notes.txt").ok();
+    let uploaded = tools.vsctl(&["upload", "-r", "in", "--continue-on-error"]);
+    uploaded
+        .says(&["5 files: 3 done, 1 skipped, 1 failed\n  skipped  in/copy.mp4: the", "\n  failed   in/notes.txt: "]);
+    assert_eq!(titles(tools, &["ls"]), ["Up (2009)", "Heat (1995)", "City Lights (1931)"]);
+    let city = tools.show(release)["id"].as_str().expect("it has an id").to_owned();
+    assert_eq!(tools.show(&format!("{release}.mp4"))["id"], city);
+    tools.vsctl(&["show", &city[..3]]).says(&[&city]);
+
+    let _ = tools.vsctl(&["tag", &city, "genre=silent", "seen"]).ok();
+    for search in [&["find", "LIGHTS", "city"][..], &["search", "silent"], &["ls", "bluray"]] {
+        assert_eq!(titles(tools, search), ["City Lights (1931)"]);
+    }
+    tools.vsctl(&["ls"]).says(&["genre=silent seen"]);
+    assert_eq!(tools.vsctl(&["tags", "-q"]).out(), "folder=Heat (1995)\nfolder=Up (2009)\ngenre=silent\nseen\n");
+    tools.vsctl(&["play", "x"]).fails(2, "VS-E0201").says(&["vsplay ID"]);
+
+    let assert_file =
+        |path: &str, nth: usize| assert_eq!(sha256(&tools.home().join(path)), sha256(&tools.home().join(files[nth])));
+    let _ = tools.vsctl(&["download", "Heat (1995)", "Up (2009)", "--force"]).ok();
+    assert_file("Heat (1995)/Heat (1995).mkv", 1);
+    assert_file("Up (2009)/Up (2009).mkv", 2);
+    let _ = tools.vsctl(&["download", &city, "movie.mkv"]).ok();
+    assert_file("movie.mkv", 0);
+    tools.vsctl(&["download", "Up (2009)"]).fails(6, "VS-E0601").says(&["keep both with `--to"]);
+
+    let _ = tools.vsctl(&["rename", "@last", "Heat (1995)"]).ok();
+    let all = ["download", "--all", "--to", "out", "--folder-tag", "genre"];
+    let _ = tools.vsctl(&all).ok();
+    let _ =
+        tools.shell("cd out && head -c 1000 'Heat (1995) (2).mkv' > 'Heat (1995) (2).mkv.part' && rm *'(2).mkv'").ok();
+    assert_eq!(tools.vsctl(&all).ok().out().matches("was there").count(), 2);
+    assert_file("out/silent/City Lights (1931).mp4", 0);
+    assert_file("out/Heat (1995).mkv", 1);
+    assert_file("out/Heat (1995) (2).mkv", 2);
+    assert_eq!(tools.shell("find out -type f").out().lines().count(), 3);
+}
+
+#[test]
+fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    make_files(&node, &["in/a.mp4", "in/b.mp4", "c.mp4"]);
+    for (args, name, progress) in
+        [(&["-r", "in"][..], "b.mp4", "2 files: 1 done"), (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted")]
+    {
+        let mut command = tools.command("vsctl");
+        command.args(["-e", node.addr(), "upload", "--tag", "a b", "--bwlimit", "80KiB/s"]).args(args);
+        let upload = program::start(&mut command, None);
+        let is_partly_there = |session: &Value| {
+            session["file_name"] == name
+                && session["durable_bytes"] != 0
+                && session["durable_bytes"] != session["size_bytes"]
+        };
+        wait_for("progress to show", || tools.sessions(&[]).into_iter().find(is_partly_there));
+        let interrupted = upload.interrupt();
+        assert!(!interrupted.says(&[progress]).err.contains("all bytes are sent"), "{interrupted}");
+        let _ = tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
+        assert!(tools.sessions(&[]).is_empty(), "it went on with the same session");
+    }
+    assert_eq!(titles(tools, &["ls", "--filter", "tag=a b"]), ["It's C", "b", "a"]);
+}
+
+#[test]
+fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
+    let node = Node::start(&[]);
+    let (tools, file) = (node.tools(), Clip::Short.path());
+    let id = tools.upload(&file, &["--title", "First"]).id;
+    for shown in [tools.vsctl(&["status"]), tools.vsctl(&["show", &id])] {
+        assert_eq!(shown.out().matches("1 copy, on 1 node").count(), 1, "{shown}");
+        assert!(!shown.out().contains("replicas"), "{shown}");
+    }
+    assert_eq!(tools.show(&id)["redundancy"]["degraded"], 0);
+    let space = |key: &str| tools.vsctl(&["df", "--json"]).ok().json()[key].as_u64().expect("it is a number");
+    assert_eq!((space("uploaded_bytes"), space("trash_bytes")), (Clip::Short.bytes(), 0));
+    let stored = space("stored_bytes");
+    assert!(stored == space("original_bytes") + space("track_bytes") && space("reserve_bytes") > 0);
+
+    let twin = tools.try_upload(&file, &["--title", "Twin", "--on-duplicate", "new", "--redundancy", "erasure"]);
+    twin.ok().says(&["a duplicate shares", "vsctl redundancy set"]);
+    tools.vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"]).says(&["same bytes as Twin: First"]);
+    let _ = tools.vsctl(&["repair", "pause"]).ok();
+    tools
+        .vsctl(&["redundancy", "set", "Twin", "replicate:1"])
+        .ok()
+        .says(&["replicate(3) is being changed to replicate(1)"]);
+    let shown = tools.show("First");
+    assert!(
+        shown["scheme"] == "replicate(1)" || shown["note"].to_string().contains("being changed to replicate(1): "),
+        "{shown}"
+    );
+    tools.vsctl(&["purge", "Twin", "--yes"]).ok().says(&["no disk space comes back"]);
+
+    let trashed = tools.shell(&format!("vsctl -e {} trash First", node.addr())).ok();
+    trashed.says(&["of disk space come back then"]);
+    assert_eq!((titles(tools, &["trash"]), space("trash_bytes")), (vec!["First".into()], stored));
+    let _ = tools.shell(trashed.after("undo: ")).ok();
+    let _ = tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
+    tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["come back in about 10m"]);
+    assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
+    tools.vsctl(&["status"]).says(&["of purged or moved chunks come back in about 10m"]);
+    tools.configure(&[("drop.delay", "1s")]);
+    poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
+}

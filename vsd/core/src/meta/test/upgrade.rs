@@ -1,0 +1,96 @@
+//! Command version 4: when it is reached, the index by age, and rejoining.
+
+use super::*;
+use crate::meta::{
+    apply::{blocked_by_old_node, next_upgrade_step},
+    table::{VideoRecord, videos},
+};
+
+pub(crate) fn new_spec() -> NodeSpec {
+    NodeSpec { version: "0.1.0+commands.4".to_owned(), ..spec() }
+}
+
+fn upgrade_node(meta: &mut TestMeta, node: u64) {
+    let Command::Bootstrap { dirs, .. } = bootstrap() else { unreachable!("it is that command") };
+    assert_eq!(code(&meta.run(Command::NodeUpdate { node: NodeId(node), spec: new_spec(), dirs })), None);
+}
+
+#[test]
+fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
+    let mut meta = TestMeta::new();
+    upgrade_node(&mut meta, 1);
+    let step = next_upgrade_step(&meta.tables).expect("readable").expect("the only node is upgraded");
+    meta.run(join(2));
+    let rejoin = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(1) };
+    assert!(blocked_by_old_node(&meta.tables, &rejoin).expect("readable").is_some());
+    assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
+    assert_eq!(code(&meta.run(step.clone())), Some(ErrorCode::NotSupported));
+    meta.run(removal(2));
+    assert_eq!(meta.run(step), Response::Done);
+    assert_eq!(code(&meta.run(join(3))), Some(ErrorCode::NotSupported));
+    assert_eq!((next_upgrade_step(&meta.tables), blocked_by_old_node(&meta.tables, &rejoin)), (Ok(None), Ok(None)));
+}
+
+#[test]
+fn existing_videos_are_indexed_in_steps_while_they_change() {
+    let mut meta = TestMeta::new();
+    let id = |n: u64| VideoId(Uuid::from_u128(Hash::of(&n.to_le_bytes()).leading_u64().into()));
+    let mut txn = Txn::new(&meta.tables);
+    for n in 0..2_100 {
+        let (title, description, tags, file_name) = Default::default();
+        let video = VideoRecord {
+            id: id(n),
+            asset: AssetId(9_000 + n),
+            title,
+            description,
+            tags,
+            file_name,
+            created_ms: n,
+            revision: 1,
+            trashed: None,
+            views: 0,
+            listed_index: None,
+        };
+        videos::put(&mut txn, &video).expect("readable");
+    }
+    let writes = txn.into_writes();
+    meta.tables.write(writes);
+    upgrade_node(&mut meta, 1);
+    let mut steps = 0;
+    while let Some(step) = next_upgrade_step(&meta.tables).expect("readable") {
+        assert!(!meta.view().upgrade().expect("readable").has_age_index());
+        meta.run(step);
+        (steps * 10..steps * 10 + 10)
+            .for_each(|n| assert_eq!(meta.run(Command::VideoPurge { video: id(n) }), Response::Done));
+        steps += 1;
+    }
+    assert_eq!(steps, 3);
+    let mut listed: Vec<VideoRecord> = Vec::new();
+    for _ in 0..3 {
+        let after = listed.last().map(|video| video.position().to_string().parse().expect("a position"));
+        listed.extend(meta.view().newest_videos(after, 1_000).expect("readable"));
+    }
+    assert!(listed.iter().map(|video| video.created_ms).eq((30..2_100).rev()));
+}
+
+#[test]
+fn a_node_rejoins_once_with_its_directories_and_slots() {
+    let mut meta = TestMeta::new();
+    meta.run(join(2));
+    meta.run(join(3));
+    let before = rotated_layout(Epoch(2), &[1, 2, 3].map(NodeId));
+    meta.run(Command::LayoutSet { layout: before.clone() });
+    let rejoin = |key| Command::NodeRejoin { key: Uuid::from_u128(key), spec: new_spec(), previous: NodeId(1) };
+    for _ in 0..2 {
+        assert_eq!(meta.run(rejoin(8)), Response::Node { node: NodeId(4), dirs: vec![] });
+    }
+    assert_eq!(code(&meta.run(rejoin(9))), Some(ErrorCode::Conflict), "a copy of its directory");
+    let view = meta.view();
+    assert!(view.node(NodeId(1)).expect("readable").is_some_and(|old| old.removed));
+    assert_eq!([1, 4].map(|node| view.dirs_of(NodeId(node)).expect("readable").len()), [0, 1]);
+    let after = view.current_layout().expect("readable").expect("bootstrapped");
+    for key in (0..50).map(content_hash) {
+        let renamed = before.nodes_for(&key, 3).into_iter().map(|node| if node.0 == 1 { NodeId(4) } else { node });
+        assert!(renamed.eq(after.nodes_for(&key, 3)));
+    }
+}
