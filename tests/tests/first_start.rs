@@ -28,6 +28,8 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
     refused.fails(3, "VS-E0301").says(&[&format!("dirs = [{new:?}, {old:?}]")]);
 
     let _ = node.tools().shell(refused.after("move its data: ")).ok();
+    let _ = node.tools().shell(&format!("truncate -s 9000 {new:?}/*.vsb")).ok();
+    let _ = node.tools().shell(node.vsd(&["serve"]).after("finish the copy: `")).ok();
     node.restart();
     fs::remove_dir_all(old).expect("the old folder is removed");
     video.assert_downloads(node.tools(), &[]);
@@ -108,8 +110,9 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
     node.restart();
     node.stop(Signal::SIGTERM);
     assert_none();
-    for command in ["snapshot save saved", "recover --force-new-cluster --yes", "fsck --deep --fix"] {
-        let _ = tools.shell(&format!("vsd {command} --data-dir ../library")).ok();
+    // the only voter needs no recovery, which shows once its databases are open
+for (command, code) in [("snapshot save saved", 0), ("recover --force-new-cluster --yes", 6), ("fsck --deep --fix", 0)] {
+assert_eq!(tools.shell(&format!("vsd {command} --data-dir ../library")).code, code);
         assert_none();
     }
 }

@@ -64,7 +64,11 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     assert_file("out/silent/City Lights (1931).mp4", 0);
     assert_file("out/Heat (1995).mkv", 1);
     assert_file("out/Heat (1995) (2).mkv", 2);
-    assert_eq!(tools.shell("find out -type f").out().lines().count(), 3);
+    assert_eq!(tools.shell("find out -type f").out().lines().count(), 4);
+    assert_eq!(tools.shell("cat out/*.part | wc -c").out(), "1000\n", "the file of another program");
+    let _ =
+        tools.vsctl(&["download", &format!("{release}.mp4"), "movie.mkv", "--force"]).says(&["more than one video"]);
+    tools.vsctl(&["purge", release, "--yes"]).fails(5, "VS-E0501").says(&[&format!("vsctl purge {city}")]);
 }
 
 #[test]
@@ -72,9 +76,10 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
     let node = Node::start(&[]);
     let tools = node.tools();
     make_files(&node, &["in/a.mp4", "in/b.mp4", "c.mp4"]);
-    for (args, name, progress) in
-        [(&["-r", "in"][..], "b.mp4", "2 files: 1 done"), (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted")]
-    {
+    for (args, name, progress) in [
+        (&["-r", "in", "--on-duplicate", "new"][..], "b.mp4", "2 files: 1 done"),
+        (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted"),
+    ] {
         let mut command = tools.command("vsctl");
         command.args(["-e", node.addr(), "upload", "--tag", "a b", "--bwlimit", "80KiB/s"]).args(args);
         let upload = program::start(&mut command, None);

@@ -29,7 +29,8 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     let other = (at + 1) % 3;
     let old = cluster.id(at, other).expect("it is listed");
     cluster.kill(at);
-    fs::remove_dir_all(cluster.node(at).data_dir().join("meta")).expect("the folder is removed");
+    let (meta, aside) = (cluster.node(at).data_dir().join("meta"), cluster.work_dir().join("old meta"));
+    fs::rename(&meta, &aside).expect("the folder is moved");
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);
     cluster.restart(at);
     cluster.await_voters();
@@ -39,6 +40,10 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     video.assert_reads(cluster.tools(at));
     assert_eq!(moved_bytes(&cluster), 0, "it has the slots of its old id");
     cluster.assert_replicas_agree();
+
+    cluster.kill(at);
+    fs::remove_dir_all(&meta).and_then(|()| fs::rename(aside, meta)).expect("the old folder is back");
+    cluster.node(at).vsd(&["serve"]).fails(3, "VS-E0302").says(&[&format!("the log is that of {old}")]);
 
     // with nothing left it may join, and never begin a second cluster
     cluster.node_mut(at).wipe();
@@ -84,6 +89,9 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     // until repair has placed the video anew, garbage collection must leave the chunks alone
     let _ = tools.vsctl(&["repair", "pause"]).ok();
     cluster.node(at).vsd(&["rejoin"]).ok().says(&["is n4 now"]);
+    poll_slowly("the new id to be down", || cluster.state("n4", other).filter(|state| state == "down"));
+    tools.vsctl(&["node", "rm", "n4", "--yes"]).says(&["--lost"]);
+    tools.vsctl(&["node", "rm", "n4", "--lost", "--yes"]).fails(12, "VS-E1201").says(&["Only Copy"]);
     cluster.restart(at);
     poll_slowly("garbage collection", || (cluster.node(at).metrics()["vsd_sweep_passes_total"] >= 2.0).then_some(()));
     let _ = tools.vsctl(&["repair", "resume"]).ok();

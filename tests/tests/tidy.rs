@@ -1,4 +1,5 @@
-//! What keeps the project in shape (`man/guide/architecture.md#imports`): which crate may use which, what cores may not do, and what no file may hold.
+//! What keeps the project in shape (`man/guide/architecture.md#imports`): which crate may use which, what cores may not do,
+//! and what no file may hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -178,7 +179,7 @@ fn every_crate_says_what_it_is_for() {
 }
 
 #[test]
-fn no_text_holds_what_nobody_should_read() {
+fn no_file_has_machine_paths_or_unfinished_marks() {
     // Taken apart, so that this file is not found by itself.
     let places = [concat!("/wo", "rk/"), concat!("/ro", "ot/"), concat!("/ho", "me/")];
     let unfinished = [
@@ -234,7 +235,8 @@ fn long_functions(text: &str) -> Vec<String> {
         let end = format!("{}}}", &line[..line.len() - code.len()]);
         let length = lines[at..].iter().position(|line| *line == end).map_or(1, |length| length + 1);
         // A declaration, or a function on one line, has no end of its own before another one's.
-        if length > FUNCTION_LINES_MAX && !line.ends_with(';') && !line.ends_with('}') {
+        let has_body = lines[at..].iter().find(|line| line.ends_with([';', '{', '}'])).is_some_and(|line| line.ends_with('{'));
+if length > FUNCTION_LINES_MAX && has_body {
             found.push(format!("{}: {length} lines: {code}", at + 1));
         }
     }
@@ -243,7 +245,7 @@ fn long_functions(text: &str) -> Vec<String> {
 
 /// The checks above find what they are there to find.
 #[test]
-fn the_checks_see() {
+fn checks_detect_violations() {
     assert_eq!(
         worldly_uses("use std::{\n    fmt,\n    net::IpAddr,\n};\nlet x = std::fs::read();"),
         ["std::net", "std::fs"]

@@ -50,7 +50,7 @@ pub(crate) enum Commands {
     Upload(Box<upload::UploadArgs>),
     #[command(alias = "list")]
     Ls(ls::LsArgs),
-    /// Find videos by words in their title, description, tags or file name
+    /// Find videos by title, description, tags or file name
     #[command(alias = "search", after_help = ls::FIND_AFTER_HELP, mut_arg("words", |words| words.required(true)))]
     Find(ls::LsArgs),
     #[command(aliases = ["get", "describe"])]

@@ -31,6 +31,8 @@ use crate::{
 
 /// Most of the time this program waits, so a few threads are enough.
 const WORKER_THREADS: usize = 2;
+/// How long a command that has ended may take to learn the id of its cluster.
+const PIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// Runs the command line of this process.
 #[must_use]
@@ -66,9 +68,7 @@ pub fn main() -> ExitCode {
     };
     let result = runtime.block_on(async {
         let result = run(&app, cli.command).await;
-        if matches!(result, Ok(Exit::Ok)) {
-            pin_on_first_use(&app).await;
-        }
+        let _ = tokio::time::timeout(PIN_TIMEOUT, pin_on_first_use(&app)).await;
         app.close().await;
         result
     });

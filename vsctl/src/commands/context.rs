@@ -169,6 +169,12 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
         file.config()?.contexts().get(&args.name).and_then(|context| context.endpoints.clone()).unwrap_or_default();
     // with other nodes altogether, another cluster may be meant
     if !args.endpoints.split(',').any(|addr| before.iter().any(|known| known == addr.trim())) {
+        if let Some(cluster) = file.config()?.contexts().get(&args.name).and_then(|context| context.cluster) {
+            app.print_message(&format!(
+                "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows which one answers",
+                cluster.short()
+            ));
+        }
         file.unset(Some(&args.name), "cluster")?;
     }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;

@@ -158,7 +158,7 @@ mod tests {
             }),
             videos_by_status: [("ready".to_owned(), 3), ("trashed".to_owned(), 1)].into(),
             logical_bytes: 3 << 30,
-            physical_bytes: 9 << 30,
+            physical_bytes: 9 << 30, space: Some(v1::LibrarySpace { uploaded_bytes: 1 << 30, original_bytes: 1 << 30, ..Default::default() }),
             notes: vec!["replicas: 3 wanted, 1 node".to_owned()],
             ..Default::default()
         };
@@ -174,7 +174,10 @@ cluster   5b7d8f3c  vsd 0.1.0  up 3m10s  at 127.0.0.1:7400
 quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 · 4 elections seen, the last 1m01s ago
 nodes     2 up · 1 down (n3)
 videos    3 ready · 1 trashed
-stored    3.0 GiB as 9.0 GiB on disks (3.0x)
+uploaded  1.0 GiB
+stored    9.0 GiB = 1.0 GiB originals + 2.0 GiB playable tracks + 6.0 GiB copies and parity
+on disk   0 B = 0 B chunks + 0 B metadata + 0 B reserves
+free      0 B for chunks, on disks of 0 B
 uploads   0 in flight
 
 NODE  ADDR  ROLES  ZONE  STATE       DISK  CHUNKS  LATENCY  VERSION

@@ -102,7 +102,8 @@ row! {
         ideal_share: f64 = ideal_share,
         share: Option<f64> = stored_share(info, stored),
         /// The share over the ideal one, less 1.
-        pub(crate) deviation: Option<f64> = stored_share(info, stored).filter(|_| ideal_share > 0.0).map(|share| share / ideal_share - 1.0),
+        pub(crate) deviation: Option<f64> =
+            stored_share(info, stored).filter(|_| ideal_share > 0.0).map(|share| share / ideal_share - 1.0),
         chunks: Option<u64> = info.map(|info| info.chunks),
         chunk_bytes: Option<u64> = info.map(|info| info.chunk_bytes),
         disk_used_bytes: Option<u64> = info.map(|info| info.disk_used_bytes),

@@ -186,7 +186,7 @@ mod tests {
         let mut style = test_style(OutputFormat::Table);
         let shown = |style: &Style| rendered(style, &VIDEOS, &videos());
         let expected = "\
-ID        TITLE                              STATUS      LENGTH  VIEWS     SIZE  CREATED
+ID        TITLE                              STATUS      LENGTH  VIEWS     SIZE  CREATED  TAGS
 8f3c2a1e  Big Buck Bunny                     ready        9m56s     12  1.3 GiB  3m ago
 aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1.3 GiB  3m ago
 ";
@@ -203,22 +203,22 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         let id = "aaaaaaaa-5b7d-4c9a-9e21-0d4f6b8a7c35";
         let title = r#""名前 \u001b[31m\n\"q\", $x \u202e""#;
         assert_eq!(shown(OutputFormat::Name), format!("{id}\n"));
-        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,created_at,tracks\n";
+        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,created_at,tracks,tags\n";
         let csv = format!(
             "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,\
-             2023-11-14T22:13:20Z,3\n"
+             2023-11-14T22:13:20Z,3,{{}}\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(
             "{{\"id\":\"{id}\",\"title\":{title},\"status\":\"processing\",\"duration_ms\":596000,\"views\":12,\
              \"scheme\":null,\"logical_bytes\":1503238553,\"physical_bytes\":4509715659,\
-             \"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3}}\n"
+             \"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3,\"tags\":{{}}}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
             "items:\n- id: {id}\n  title: {title}\n  status: processing\n  duration_ms: 596000\n  views: 12\n  \
              scheme: null\n  logical_bytes: 1503238553\n  physical_bytes: 4509715659\n  \
-             created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\nnext: null\n"
+             created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\n  tags: {{}}\nnext: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);
         assert!(shown(OutputFormat::Json).starts_with("{\n  \"items\": [\n    {\n      \"id\""));

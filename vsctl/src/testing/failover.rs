@@ -29,7 +29,8 @@ Examples:
   vsctl lab failover
   vsctl lab failover --times 20 --fault freeze -o json
 
-The times are those of a client that knows all nodes and uses any that answers. Exits 8 when one failover took longer than --pause-max.";
+The times are those of a client that knows all nodes and uses any that answers.
+Exits 8 when one failover took longer than --pause-max.";
 
 /// How long the old leader is down: longer than an election takes.
 const LEADER_DOWNTIME: Duration = Duration::from_secs(5);

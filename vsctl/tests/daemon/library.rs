@@ -29,7 +29,7 @@ async fn lists_are_filtered_sorted_and_paged() {
     assert_eq!(ids(&all.json()).len(), 5);
     assert_eq!(all.json()["next"], Value::Null);
     let keys: Vec<_> = all.json()["items"][0].as_object().unwrap().keys().cloned().collect();
-    let contract = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks";
+    let contract = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks tags";
     assert_eq!(keys.join(" "), contract);
     let sorted = fake.run(&["-o", "json", "ls", "--filter", "views>=2", "--sort", "-views", "--limit", "2"]).await;
     assert_eq!(ids(&sorted.json()), ["8f3caaaa", "8f3c2a1e"]);
@@ -159,7 +159,8 @@ async fn contexts_persist_and_config_view_shows_origins() {
     assert_eq!(run(&["context", "add", "away", "127.0.0.1:1", "--dry-run"]).await.exit, Some(0));
     assert_eq!(run(&["ls"]).await.exit, Some(0));
     let contexts = run(&["context", "ls", "--json"]).await.json();
-    assert_eq!(contexts["items"], json!([{ "name": "home", "current": true, "endpoints": [fake.addr] }]));
+    let cluster = "5b7d8f3c-0000-4000-8000-000000000000";
+assert_eq!(contexts["items"], json!([{ "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster }]));
     let mut viewed = vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
     viewed.env("VSCTL_STALE", "1");
     let items = run_command(viewed).await.json()["items"].clone();

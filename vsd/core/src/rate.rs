@@ -173,7 +173,10 @@ mod tests {
         }
 
         #[test]
-        fn busy_bucket_delivers_the_full_rate(rate in 1_000u64..10_000_000, pieces in prop::collection::vec(1u64..2_000_000, 1..60)) {
+        fn busy_bucket_delivers_the_full_rate(
+            rate in 1_000u64..10_000_000,
+            pieces in prop::collection::vec(1u64..2_000_000, 1..60),
+        ) {
             let (mut pace, began) = (TokenBucket::new(rate, 0), Duration::from_secs(5));
             let mut now = began;
             for bytes in &pieces {

@@ -18,7 +18,9 @@ impl Services {
         let state = self.meta.read().await?;
         let view = state.view();
         let layouts = self.meta.layouts().in_use(&view).map_err(internal_error)?;
-        let last_epoch = layouts.iter().rfind(|layout| layout.contains(node)).map(|layout| layout.epoch);
+        let ids = view.ids_of(node).map_err(internal_error)?;
+        let last_epoch =
+            layouts.iter().rfind(|layout| ids.iter().any(|id| layout.contains(*id))).map(|layout| layout.epoch);
         let policy = self.policy_context(&view)?;
         let (mut lost, mut after) = (Vec::new(), None);
         loop {

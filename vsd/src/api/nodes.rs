@@ -119,10 +119,12 @@ impl Services {
             return Err(Failure::new(ErrorCode::Conflict, format!("{node} is {}, not down", before.state))
                 .because("its chunks are not lost: without --lost they are moved first"));
         }
-        let mut lost_videos = if request.lost { self.videos_lost_with(node).await? } else { Vec::new() };
+        let is_accepted = request.accept_loss && !request.dry_run;
+        let mut lost_videos =
+            if request.lost && !is_accepted { self.videos_lost_with(node).await? } else { Vec::new() };
         let lost_videos_total = lost_videos.len() as u64;
         lost_videos.truncate(PAGE_ITEMS_MAX as usize);
-        if lost_videos_total > 0 && !request.accept_loss && !request.dry_run {
+        if lost_videos_total > 0 && !request.dry_run {
             return Err(Failure::loss_not_accepted(node, lost_videos_total));
         }
         let layout = self.meta.layout_without(node).await?;

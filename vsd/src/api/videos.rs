@@ -354,6 +354,8 @@ impl MetaService for Services {
     }
 
     async fn purge_video(&self, request: Request<v1::VideoRef>) -> Result<Response<v1::Video>, Status> {
+        let state = self.meta.read().await.map_err(status)?;
+        check_named_for_purge(&state.view(), &request.get_ref().video).map_err(status)?;
         self.change_by_ref(request, |video| Command::VideoPurge { video }).await
     }
 
@@ -400,5 +402,19 @@ impl MetaService for Services {
         request: Request<v1::ListRedundancyRequest>,
     ) -> Result<Response<v1::ListRedundancyResponse>, Status> {
         reply(self.list_redundancies(request.into_inner()).await)
+    }
+}
+
+/// A file name or three characters of an id may name a video by accident, so they purge only what is in the trash.
+fn check_named_for_purge(view: &View<'_>, text: &str) -> Result<(), Failure> {
+    match find_video(view, text) {
+        Ok(video)
+            if video.trashed.is_none() && view.videos_with_id_or_title(text).map_err(internal_error)?.is_empty() =>
+        {
+            Err(Failure::new(ErrorCode::NotFound, format!("no video has the id or title `{text}`"))
+                .because(format!("it may mean {}, which is not in the trash", video.title))
+                .hint(format!("vsctl purge {}", video.id)))
+        }
+        _ => Ok(()),
     }
 }

@@ -22,6 +22,7 @@ use vs_core::{
 
 use super::file_owner::FileOwner;
 use super::stopped_node::NodeArgs;
+use crate::raft::rebuild::rebuild_state_if_damaged;
 use crate::{
     config::Config,
     join::data_dir::{self, DataDir, NodeIdentity},
@@ -66,6 +67,7 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         return print(&RecoveryPlan::build(&config, &identity)?.to_string());
     }
     let mut data = data_dir::open_stopped(root, &format!("vsd recover, process {}", std::process::id()))?;
+    rebuild_state_if_damaged(&data.meta())?;
     if let Some(incarnation) =
         offline::read_incarnation(&data.meta()).filter(|begun| *begun > data.identity.incarnation)
     {

@@ -26,6 +26,7 @@ use vsd_core::meta::table::Role;
 
 use super::file_owner::FileOwner;
 use super::stopped_node::{NodeArgs, to_json};
+use crate::raft::rebuild::rebuild_state_if_damaged;
 use crate::{
     config::{Config, node_spec},
     join::data_dir,
@@ -100,6 +101,7 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
     let _owner = FileOwner::of_data_dir(&config);
     let data = data_dir::open_stopped(&config.node.data_dir, &format!("vsd snapshot, process {}", std::process::id()))?;
+    rebuild_state_if_damaged(&data.meta())?;
     let partial = [file.as_os_str().to_owned(), OsString::from(".partial")].into_iter().collect::<OsString>();
     let partial = PathBuf::from(partial);
     let saved = offline::save_snapshot(&data.meta(), data.identity.node, &partial, wall_ms()).map_err(Failure::from);

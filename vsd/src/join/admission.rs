@@ -118,6 +118,11 @@ async fn ask_until_admitted(
         }
         if round % WARN_EVERY_ROUNDS == 0 {
             tracing::warn!(members = members.join(","), "not admitted to the cluster yet; retrying");
+            if without_log && round > 0 {
+                tracing::warn!(
+                    "if the others have no quorum without this node, see `vsd recover --help` on one of them"
+                );
+            }
         }
         tokio::time::sleep(RETRY_DELAY).await;
     }

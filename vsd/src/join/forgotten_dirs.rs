@@ -1,7 +1,9 @@
 //! Finds directories that hold chunks of this node and are missing from its configuration.
 
 use std::{
+    ffi::OsString,
     fs,
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
 };
 
@@ -25,11 +27,19 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     let default = std::path::absolute(config.node.data_dir.join("chunks"));
     for path in known.iter().map(|dir| PathBuf::from(&dir.path)).chain(default) {
         let Some(key) = key_of(&path).filter(|key| known.iter().any(|dir| dir.key == *key)) else { continue };
-        if dirs.iter().all(|dir| key_of(dir) != Some(key)) && has_records(&path) && !path.join(IS_RETIRED).exists() {
-            dirs.push(path);
+        if superblocks(&path).next().is_none() || path.join(IS_RETIRED).exists() {
+            continue;
+        }
+        match dirs.iter().position(|dir| key_of(dir) == Some(key)) {
+            Some(at) if at < configured => retire_if_copied(&path, &dirs[at], &config.node.data_dir)?,
+            Some(_) => {}
+            None => dirs.push(path),
         }
     }
-    let Some(first) = dirs.get(configured) else { return Ok(()) };
+    let Some(first) = dirs.get(configured) else {
+        dirs.iter().for_each(|in_use| drop(fs::remove_file(in_use.join(IS_RETIRED))));
+        return Ok(());
+    };
     let in_use = dirs.iter().filter(|dir| dir.exists() || config.storage.dirs.contains(dir));
     let line = toml::Value::from(in_use.map(|dir| dir.display().to_string()).collect::<Vec<_>>());
     let (from, retired) = (shell_quote_path(first), shell_quote_path(&first.join(IS_RETIRED)));
@@ -51,14 +61,35 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .hint(format!("to keep using it, write under [storage]: dirs = {line}")))
 }
 
+/// For two directories with one key: checks that `copy` has all of `old`, and marks that one as retired.
+fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Failure> {
+    let inode = |dir: &Path| fs::metadata(dir).map(|metadata| (metadata.dev(), metadata.ino())).ok();
+    // a copy of a whole node does not depend on the original
+    let is_other_root = |root: &Path| root.join("node.toml").exists() && inode(root) != inode(data_dir);
+    if inode(old) == inode(copy) || old.parent().is_some_and(is_other_root) {
+        return Ok(());
+    }
+    let retired = old.join(IS_RETIRED);
+    let lacking =
+        superblocks(old).find(|(name, bytes)| fs::metadata(copy.join(name)).map_or(0, |file| file.len()) < *bytes);
+    let Some((name, _)) = lacking else {
+        // the next start does not compare them, because compaction removes files of the copy
+        let _ = fs::write(retired, "");
+        return Ok(());
+    };
+    Err(Failure::new(ErrorCode::Config, format!("{} is an incomplete copy of {}", copy.display(), old.display()))
+        .because(format!("{} is missing or too short there; nothing was changed", name.display()))
+        .because(format!("if the copy is the newer one: touch {}", shell_quote_path(&retired)))
+        .hint(format!("finish the copy: `cp -a {}/. {}`", shell_quote_path(old), shell_quote_path(copy))))
+}
+
 fn key_of(dir: &Path) -> Option<Uuid> {
     DirIdentity::read(dir).ok()?.map(|identity| identity.key)
 }
 
-fn has_records(dir: &Path) -> bool {
-    let mut files = fs::read_dir(dir).into_iter().flatten().flatten();
-    files.any(|file| {
-        file.path().extension().is_some_and(|extension| extension == "vsb")
-            && file.metadata().is_ok_and(|metadata| metadata.len() > RECORDS_START)
-    })
+/// Names and lengths of the superblocks that have records.
+fn superblocks(dir: &Path) -> impl Iterator<Item = (OsString, u64)> + use<> {
+    let files = fs::read_dir(dir).into_iter().flatten().flatten();
+    let files = files.filter_map(|file| Some((file.file_name(), file.metadata().ok()?.len())));
+    files.filter(|(name, bytes)| name.as_encoded_bytes().ends_with(b".vsb") && *bytes > RECORDS_START)
 }

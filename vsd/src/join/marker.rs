@@ -48,7 +48,7 @@ impl MarkerFile {
         let data_dir: PathBuf = std::path::absolute(&config.node.data_dir).ok()?.components().collect();
         let name = format!("{:016x}.toml", Hash::of(data_dir.as_os_str().as_encoded_bytes()).leading_u64());
         Some(Self {
-            dir: named.or_else(NodeMarker::default_dir)?,
+            dir: named.or_else(dir_of_unit).or_else(NodeMarker::default_dir)?,
             name,
             data_dir,
             listen: config.node.listen.to_string(),
@@ -118,6 +118,11 @@ impl MarkerFile {
         }
         if is_given_up { Ok(()) } else { Err(explain_loss(lost, &path, marker)) }
     }
+}
+
+/// The folder that systemd makes for `config/vsd.service`.
+fn dir_of_unit() -> Option<PathBuf> {
+    std::env::split_paths(&std::env::var_os("STATE_DIRECTORY")?).find(|dir| dir.ends_with("vsd-marker"))
 }
 
 fn join_hint(members: &str) -> String {

@@ -94,7 +94,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         let damaged = saved.iter().flat_map(|saved| &saved.damaged).map(|position| position.0).collect();
         let state =
             Mutex::new(MaintenanceState::restore(config, saved.map(|saved| saved.checkpoint), damaged, wall_ms()));
-        let (name, began) = (format!("care-{}", dirs[dir_index].id()), Instant::now());
+        let (name, began) = (format!("maintain-{}", dirs[dir_index].id()), Instant::now());
         let shared = Arc::new(WorkerShared {
             dirs,
             dir_index: dir_index,
@@ -256,7 +256,7 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
             MaintenanceFile { format: FORMAT, damaged: damaged.into_iter().map(ChunkCursor).collect(), checkpoint };
         let text = toml::to_string(&saved).map_err(io::Error::other);
         if let Err(error) = text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text)) {
-            tracing::warn!(dir = %self.dir().id(), %error, "cannot write {STATE_FILE}; after a restart maintenance starts from the beginning");
+            tracing::warn!(dir = %self.dir().id(), %error, "cannot write {STATE_FILE}; maintenance starts over after a restart");
         }
     }
 

@@ -222,7 +222,7 @@ impl Meta {
     /// The response that a command would get now. Changes nothing.
     ///
     /// # Errors
-    /// When the state cannot be had.
+    /// When the state cannot be read.
     pub(crate) async fn dry_run(&self, command: Command) -> Result<Response, MetaError> {
         let state = self.read().await?;
         let entry = CommandEntry { wall_ms: 0, client: None, command };
@@ -232,7 +232,7 @@ impl Meta {
     /// The next layout, without a node; none when the current one does not have it.
     ///
     /// # Errors
-    /// When the state cannot be had.
+    /// When the state cannot be read.
     pub(crate) async fn layout_without(&self, node: NodeId) -> Result<Option<Layout>, MetaError> {
         let current = self.read().await?.view().current_layout()?;
         let Some(current) = current else { return Ok(None) };

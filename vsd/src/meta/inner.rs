@@ -108,6 +108,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenE
     let state = StateStore::open(&options.dir.join("state"))?;
     let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
     check_consistency(&options.dir, &log, &state)?;
+    log.claim(options.node)?;
 
     let node = options.node;
     let existing = state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;

@@ -11,6 +11,7 @@
 //! |---|---|
 //! | `01` | vote |
 //! | `02` | id of the last entry purged |
+//! | `03` | id of the node whose log it is |
 //! | `10`, index u64 big-endian | entry |
 
 use std::{
@@ -33,7 +34,7 @@ use openraft::{
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch};
 use serde::de::DeserializeOwned;
 use tokio::sync::oneshot;
-use vs_core::codec;
+use vs_core::{codec, id::NodeId};
 
 use super::{
     database::{self, OpenError},
@@ -43,6 +44,7 @@ use super::{
 
 const VOTE: &[u8] = &[0x01];
 const PURGED: &[u8] = &[0x02];
+const OWNER: &[u8] = &[0x03];
 const ENTRY: u8 = 0x10;
 const AFTER_ENTRIES: &[u8] = &[ENTRY + 1];
 
@@ -95,6 +97,20 @@ impl RaftLog {
     #[cfg(test)]
     pub(crate) fn poison(&self) {
         self.0.syncer.poison();
+    }
+
+    /// Notes whose log this is, and refuses that of another id: it lacks this node's votes.
+    pub(crate) fn claim(&self, node: NodeId) -> Result<(), OpenError> {
+        let Shared { db, path, .. } = &*self.0;
+        match get::<NodeId>(db, OWNER).map_err(|error| OpenError::damaged(path, error))? {
+            Some(owner) if owner == node => Ok(()),
+            Some(owner) => Err(OpenError::Lost {
+                path: path.clone(),
+                why: format!("the log is that of {owner}, and this node is {node}"),
+            }),
+            // durable with the next vote or entry
+            None => db.put(OWNER, codec::encode(&node)).map_err(|error| OpenError::damaged(path, error)),
+        }
     }
 
     pub(crate) fn path(&self) -> &Path {

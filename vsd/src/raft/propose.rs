@@ -178,7 +178,9 @@ impl Proposals {
                 Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
                 Err(error) => Err(MetaError::stopped(error)),
             },
-            () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => Err(MetaError::OutcomeUnknown(super::leadership::CONTACT_TIMEOUT)),
+            () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
+                Err(MetaError::OutcomeUnknown(super::leadership::CONTACT_TIMEOUT))
+            }
             () = tokio::time::sleep(PROPOSE_TIMEOUT) => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
         }
     }
@@ -195,7 +197,9 @@ impl Proposals {
             self.peers.call(leader, within, request, |mut to, request| async move { to.propose(request).await });
         let answer = tokio::select! {
             answer = asked => answer,
-            () = self.leadership.wait_until_deposed(CurrentLeader::Other(leader)) => return Err(MetaError::OutcomeUnknown(LEADERLESS_MAX)),
+            () = self.leadership.wait_until_deposed(CurrentLeader::Other(leader)) => {
+                return Err(MetaError::OutcomeUnknown(LEADERLESS_MAX));
+            }
         };
         match answer {
             Ok(answer) => codec::decode::<ProposeReply>(&answer.kept).map_err(MetaError::stopped)?.into_result(),

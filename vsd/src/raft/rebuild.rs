@@ -6,9 +6,13 @@ use std::{
     path::Path,
 };
 
+use vsd_core::meta::View;
+
 use super::{
     database::{OpenError, sync_dir},
-    generation::{OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists, write_pointer},
+    generation::{
+        Generation, OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists, write_pointer,
+    },
     log::OfflineLog,
     snapshot_file,
     types::LogId,
@@ -17,7 +21,7 @@ use super::{
 /// Where the damaged database is kept until the next one is damaged.
 const DAMAGED: &str = "damaged";
 
-/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or an empty one. Raft then
+/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or a new one. Raft then
 /// applies the log again. A damaged log is left to those who open it.
 pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
     let root = dir.join("state");
@@ -35,7 +39,7 @@ pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
         return Err(OpenError::Lost { path: dir.to_owned(), why: format!("{why}, and there is no intact snapshot") });
     }
     tracing::warn!(why, from_snapshot = snapshot.is_some(), "rebuilding the metadata state from the log");
-    replace_generation(&root, &old, snapshot.as_deref()).map_err(OpenError::io(&root))
+    replace_generation(&root, &old, snapshot.as_deref(), &log).map_err(OpenError::io(&root))
 }
 
 /// The newest intact snapshot whose last entry fits the log.
@@ -47,13 +51,15 @@ fn newest_snapshot(root: &Path, fits: impl Fn(Option<LogId>) -> bool) -> Option<
 }
 
 /// After a crash in between, the pointer still names a state that does not open.
-fn replace_generation(root: &Path, old: &Pointer, snapshot: Option<&Path>) -> io::Result<()> {
+fn replace_generation(root: &Path, old: &Pointer, snapshot: Option<&Path>, log: &OfflineLog) -> io::Result<()> {
     let new = Pointer { generation: old.generation + 1, ..*old };
     let (damaged, folder) = (generation_folder(root, old.generation), generation_folder(root, new.generation));
     fs::create_dir_all(root)?;
     remove_dir_if_exists(&folder)?;
     if let Some(snapshot) = snapshot {
         snapshot_file::unpack(&File::open(snapshot)?, &folder)?;
+    } else {
+        apply_bootstrap(&folder, log)?;
     }
     if damaged.exists() {
         remove_dir_if_exists(&root.join(DAMAGED))?;
@@ -61,4 +67,17 @@ fn replace_generation(root: &Path, old: &Pointer, snapshot: Option<&Path>) -> io
     }
     sync_dir(root)?;
     write_pointer(root, &new)
+}
+
+/// Applies the log up to the cluster's first command, so that `vsd recover` finds a cluster. Those entries are committed:
+/// they had one voter.
+fn apply_bootstrap(folder: &Path, log: &OfflineLog) -> io::Result<()> {
+    let state = Generation::open(folder.to_owned()).map_err(io::Error::other)?;
+    for entry in log.after(None) {
+        state.apply(&[entry.map_err(io::Error::other)?]).map_err(io::Error::other)?;
+        if View::new(&state.tables()).cluster().map_err(io::Error::other)?.is_some() {
+            break;
+        }
+    }
+    state.flush().map_err(io::Error::other)
 }

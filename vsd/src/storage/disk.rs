@@ -43,6 +43,8 @@ impl RealDisk {
 impl Disk for RealDisk {
     type File = File;
 
+fn keeps_punched_space(&self) -> bool { self.0.keeps_punched_space() }
+
     fn list(&self) -> io::Result<Vec<String>> {
         self.0.list()
     }
@@ -233,6 +235,10 @@ impl Disk for LocalDir {
 
     fn drop_cache(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
         Ok(posix_fadvise(file, signed(offset)?, signed(bytes)?, PosixFadviseAdvice::POSIX_FADV_DONTNEED)?)
+    }
+
+    fn keeps_punched_space(&self) -> bool {
+        self.quirks.keeps_punched_space
     }
 
     /// fdatasync: the data, and what is needed to find it again, like the length.

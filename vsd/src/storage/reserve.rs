@@ -92,7 +92,7 @@ impl MetaReserve {
     pub(crate) fn metrics(&self) -> String {
         let held_bytes = self.held_bytes.load(Relaxed);
         format!(
-            "# HELP vsd_meta_reserve_bytes Disk kept for the metadata; 0 while it is in use or cannot be had.\n\
+            "# HELP vsd_meta_reserve_bytes Disk kept for the metadata; 0 while it is in use or the disk is full.\n\
              # TYPE vsd_meta_reserve_bytes gauge\nvsd_meta_reserve_bytes {held_bytes}\n"
         )
     }

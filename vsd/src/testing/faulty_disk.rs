@@ -161,6 +161,10 @@ impl<D: Disk<File = File> + 'static> Disk for FaultDisk<D> {
         Ok(())
     }
 
+    fn keeps_punched_space(&self) -> bool {
+        self.real.keeps_punched_space()
+    }
+
     fn allocated_bytes(&self, file: &File) -> io::Result<u64> {
         self.real.allocated_bytes(file)
     }

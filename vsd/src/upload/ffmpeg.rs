@@ -274,7 +274,7 @@ mod tests {
 
     #[test]
     fn a_reason_is_free_of_addresses_and_paths() {
-        let messages = "[mov,mp4 @ 0x56194acae880] moov atom not found\nfile:/s/x: Invalid data\n    Last message repeated 1 times\n\
+        let messages = "[mov,mp4 @ 0x56194aca] moov atom not found\nfile:/s/x: Invalid data\n    Last message repeated 1 times\n\
                     [mov,mp4 @ 0x56194acae999] moov atom not found\n";
         assert_eq!(
             summarize_stderr(messages, Path::new("/s/x")),

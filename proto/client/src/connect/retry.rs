@@ -233,7 +233,8 @@ mod tests {
     fn permanent_errors_and_unreachable_clusters_are_not_retried() {
         for &code in ErrorCode::ALL {
             let next = retry().on_failure("a", CallError::Answered(code), None, 0.5);
-            assert_eq!(next == RetryAction::GiveUp, !CallError::Answered(code).is_transient(), "{code}");
+            let is_retried = CallError::Answered(code).is_transient() || code == ErrorCode::OtherCluster;
+assert_eq!(next == RetryAction::GiveUp, !is_retried, "{code}");
         }
         assert_eq!(
             retry().on_failure("a", CallError::Answered(ErrorCode::WrongOffset), None, 0.5),

@@ -4,7 +4,7 @@
 //! `--resume` checks what an interrupted download left.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, File, OpenOptions, TryLockError},
     io::{self, Read, Seek, Write},
     path::{Path, PathBuf},
 };
@@ -35,21 +35,22 @@ pub(super) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
 }
 
 /// Whether DEST is a complete download of the track.
-pub(super) fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
-    let read = || -> io::Result<bool> {
+pub(super) async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
+    let (dest, bytes, sha256) = (dest.to_owned(), track.bytes, track.sha256);
+    let read = move || -> io::Result<bool> {
         let mut file = File::open(dest)?;
-        if !file.metadata()?.is_file() || file.metadata()?.len() != track.bytes {
+        if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
             return Ok(false);
         }
         let (mut hasher, mut piece) = (Hasher::default(), vec![0; 1 << 20]);
         loop {
             match file.read(&mut piece)? {
-                0 => return Ok(hasher.finish() == track.sha256),
+                0 => return Ok(hasher.finish() == sha256),
                 length => hasher.update(&piece[..length]),
             }
         }
     };
-    read().unwrap_or(false)
+    matches!(tokio::task::spawn_blocking(read).await, Ok(Ok(true)))
 }
 
 fn exists(dest: &Path) -> Failure {
@@ -62,7 +63,9 @@ pub(super) async fn to_stdout(reader: &VideoReader, track: &Track, task: &Progre
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct WriteMode {
+pub(super) struct WriteMode<'a> {
+    /// Follows DEST in the name of the incomplete file.
+    pub(super) part_suffix: &'a str,
     /// Goes on with `DEST.part`.
     pub(super) resume: bool,
     /// Replaces DEST.
@@ -73,34 +76,32 @@ pub(super) async fn to_file(
     reader: &VideoReader,
     track: &Track,
     dest: &Path,
-    mode: WriteMode,
+    mode: WriteMode<'_>,
     task: &ProgressTask,
 ) -> anyhow::Result<()> {
-    let part = part_path(dest);
+    let mut part = dest.to_owned();
+    part.as_mut_os_string().push(mode.part_suffix);
     let fail = |error: io::Error| file_error(&part, "write", &error);
-    let mut file = if mode.resume {
+    let mut file = if mode.resume && !part.is_symlink() {
         OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&part).map_err(fail)?
     } else {
         // create_new does not follow a link that somebody else has put there
         let _ = fs::remove_file(&part);
         OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
     };
+    if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
+        return Err(Failure::new(ErrorCode::Conflict, format!("another download writes {}", part.display())).into());
+    }
     let kept = file.metadata().map_err(fail)?.len();
 
     file.rewind().map_err(fail)?;
     let mut sink = Sink::File { file, path: part.clone() };
     TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
-    if let Sink::File { file, .. } = sink {
+    if let Sink::File { file, .. } = &sink {
         file.sync_all().map_err(fail)?;
     }
     put_in_place(&part, dest, mode.force)?;
     Ok(())
-}
-
-fn part_path(dest: &Path) -> PathBuf {
-    let mut name = dest.file_name().unwrap_or_default().to_owned();
-    name.push(".part");
-    dest.with_file_name(name)
 }
 
 /// Renames the finished file, without `force` only if DEST still does not exist.

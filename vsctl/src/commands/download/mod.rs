@@ -115,7 +115,8 @@ fn is_folder(path: &Path) -> bool {
     path.is_dir() || path.as_os_str().as_encoded_bytes().ends_with(b"/")
 }
 
-/// Whether the second word is id or title of another video. The name of an uploaded file is a file here.
+/// Whether the second word is id or title of another video. The name of an uploaded file is a file here, unless
+/// the first word is one too.
 async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Failure> {
     if is_stdout(Path::new(second)) || is_folder(Path::new(second)) {
         return Ok(false);
@@ -129,10 +130,16 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
         let get = |client: Client, request| async move { client.meta().get_video(request).await };
         Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
     };
+    let is_file_name = |video: &v1::Video, word: &str| video.file_name == word && video.title != word;
     match get(second).await {
-        Ok(video) if video.file_name == second && video.title != second => Ok(false),
+        Ok(video) if is_file_name(&video, second) => {
+            get(first).await.map(|other| other.id != video.id && is_file_name(&other, first))
+        }
         Ok(video) => Ok(second == LAST_VIDEO || get(first).await?.id != video.id),
-        Err(failure) if failure.code == ErrorCode::Ambiguous => Ok(Path::new(second).extension().is_none()),
+        Err(failure) if failure.code == ErrorCode::Ambiguous => {
+            Ok(second.rsplit_once('.').is_none_or(|(_, extension)| extension.contains(' '))
+                || is_file_name(&get(first).await?, first))
+        }
         Err(failure) if failure.code == ErrorCode::NotFound => Ok(false),
         Err(failure) => Err(failure),
     }
@@ -163,7 +170,7 @@ async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &
         return Ok(Exit::Ok);
     }
     let dest = destination(dest, &manifest, track)?;
-    if !(args.resume && is_already_downloaded(&dest, track)) {
+    if !(args.resume && is_already_downloaded(&dest, track).await) {
         if !to_stdout {
             check_free(&dest, args.force)?;
         }
@@ -171,7 +178,14 @@ async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &
         let force = if args.force { " --force" } else { "" };
         let again = format!("vsctl download {} {to} --track {name}{force} --resume", manifest.id);
         app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
-        write_file(&reader, track, &dest, WriteMode { resume: args.resume, force: args.force }, app).await?;
+        write_file(
+            &reader,
+            track,
+            &dest,
+            WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" },
+            app,
+        )
+        .await?;
     }
     if !app.dry_run {
         let row = FileRow::new(&dest, &manifest, track);
@@ -231,18 +245,24 @@ async fn download_by_title(
     let manifest = reader.manifest();
     let track = find_track(&manifest, &args.track)?;
     let root = args.to.as_deref().unwrap_or(Path::new("."));
-    let is_usable = |path: &PathBuf| {
-        !taken.contains(path) && (path.symlink_metadata().is_err() || is_already_downloaded(path, track))
-    };
-    let dest =
-        names::paths_by_title(root, &args.folder_tag, &manifest.video, track).find(is_usable).unwrap_or_default();
+    let mut dest = PathBuf::new();
+    for path in
+        names::paths_by_title(root, &args.folder_tag, &manifest.video, track).filter(|path| !taken.contains(path))
+    {
+        dest = path;
+        if dest.symlink_metadata().is_err() || is_already_downloaded(&dest, track).await {
+            break;
+        }
+    }
     taken.insert(dest.clone());
     let is_complete = dest.exists();
     if !is_complete {
         if let Some(folder) = dest.parent().filter(|_| !app.dry_run) {
             fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
         }
-        write_file(&reader, track, &dest, WriteMode { resume: true, force: false }, app).await?;
+        // NAME.part may be the file of another program
+        let part_suffix = &format!(".{}.part", short_id(&manifest.video.id));
+        write_file(&reader, track, &dest, WriteMode { resume: true, force: false, part_suffix }, app).await?;
     }
     let row = FileRow::new(&dest, &manifest, track);
     if app.style.is_plain() && !app.dry_run {
@@ -256,7 +276,7 @@ async fn write_file(
     reader: &VideoReader,
     track: &Track,
     dest: &Path,
-    mode: WriteMode,
+    mode: WriteMode<'_>,
     app: &App,
 ) -> anyhow::Result<()> {
     let path = dest.display().to_string();

@@ -297,7 +297,7 @@ mod tests {
         let statuses = |filter: &str| Filter::parse(filter).unwrap().statuses();
         assert_eq!(statuses("views>1"), Vec::<i32>::new());
         assert_eq!(statuses("status=trashed"), [i32::from(VideoStatus::Trashed)]);
-        assert_eq!(statuses("status!=ready").len(), 3);
+        assert_eq!(statuses("status!=ready").len(), 4);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! `vsctl ls`: lists videos, with filters, sorting and pages, once or whenever they change.
 //!
-//! A page token is `SKIP.TOKEN`: the token of a page of the server, and how many of its videos were listed already. Sorting needs the
+//! A page token is `SKIP.TOKEN`: the token of a page of the server, and how many of its videos were listed. Sorting needs the
 //! whole library, so the token of a sorted list has a number only.
 
 pub(crate) mod filter;

@@ -3,6 +3,7 @@
 use std::{
     fs::File,
     io::Write,
+    path::PathBuf,
     sync::{
         Mutex,
         atomic::{AtomicBool, Ordering},
@@ -21,6 +22,7 @@ use super::{
     files::{Input, InputResult},
     one_file::{DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
     options::{OnDuplicate, Redundancy, VideoOptions},
+    resume::delete_finished,
     source::FileSource,
 };
 use crate::{
@@ -75,6 +77,9 @@ struct BatchResult {
     done: usize,
     first_failure: Option<Failure>,
     failed: usize,
+    records: Vec<PathBuf>,
+    /// Whether a file failed for a reason that may pass.
+    is_worth_resuming: bool,
 }
 
 impl Batch {
@@ -88,9 +93,7 @@ impl Batch {
             }
             let outcome = match input {
                 Ok(input) => upload_file(&input, total == 1, &self.transfer, &reporter, app).await,
-                Err((path, failure)) => {
-                    UploadOutcome { path, session: None, bytes: 0, sha256: None, failure: Some(failure) }
-                }
+                Err((path, failure)) => UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() },
             };
             if outcome.failure.is_some() && !self.continue_on_error {
                 stop.store(true, Ordering::Relaxed);
@@ -115,6 +118,9 @@ impl Batch {
         }
         drop(outcomes);
         drop(reporter);
+        if result.rows.len() == total && !result.is_worth_resuming {
+            delete_finished(&result.records);
+        }
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
@@ -200,9 +206,11 @@ impl Batch {
 impl BatchResult {
     fn add(&mut self, outcome: UploadOutcome) {
         self.rows.push(UploadOutcomeRow::new(&outcome));
+        self.records.extend(outcome.record);
         match outcome.failure {
             Some(failure) => {
                 self.failed += 1;
+                self.is_worth_resuming |= failure.code.is_retryable() || failure.code == ErrorCode::NoSpace;
                 self.first_failure.get_or_insert(failure);
             }
             None => self.done += 1,

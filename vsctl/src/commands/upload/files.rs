@@ -111,8 +111,21 @@ fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
         fs::File::open(path).and_then(|file| file.take(LIST_BYTES_MAX).read_to_end(&mut bytes))
     };
     read.map_err(fail)?;
-    let lines = bytes.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
-    Ok(lines.map(|line| PathBuf::from(OsString::from_vec(line.to_vec()))).collect())
+    Ok(paths_in_list(&bytes))
+}
+
+/// One path for each line, also as editors on Windows save them: with a byte order mark, CR LF, or in UTF-16.
+fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
+    let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
+        String::from_utf16_lossy(&rest.as_chunks().0.iter().copied().map(unit).collect::<Vec<_>>()).into_bytes()
+    };
+    let bytes = match bytes {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        [0xef, 0xbb, 0xbf, rest @ ..] | rest => rest.to_vec(),
+    };
+    let lines = bytes.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
+    lines.filter(|line| !line.is_empty()).map(|line| PathBuf::from(OsString::from_vec(line.to_vec()))).collect()
 }
 
 /// Regular files in a folder and its subfolders, without hidden ones and linked folders.
@@ -167,6 +180,14 @@ mod tests {
 
     fn pattern(text: &str) -> FilePattern {
         FilePattern::parse(text).unwrap()
+    }
+
+    #[test]
+    fn lists_are_read_as_editors_save_them() {
+        let text = "\u{feff}é.mp4\r\n\r\nb c.mkv";
+        for saved in [text.into(), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()] {
+            assert_eq!(paths_in_list(&saved), ["é.mp4", "b c.mkv"].map(PathBuf::from));
+        }
     }
 
     #[test]

@@ -164,7 +164,8 @@ async fn find_cluster(app: &App) -> Result<(String, Vec<String>), Failure> {
     };
     status.cluster_id.parse().into_iter().for_each(expect_cluster);
     let nodes = status.nodes.iter().filter(|node| node.state != "out" && status.nodes.len() > 1);
-    let nodes = nodes.map(|node| node.addr.clone()).collect();
+    let nodes: Vec<_> = nodes.map(|node| node.addr.clone()).collect();
+    app.cluster().add_endpoints(nodes.clone());
     Ok((non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")), nodes))
 }
 

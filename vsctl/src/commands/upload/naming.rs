@@ -28,8 +28,13 @@ pub(crate) fn title_from_path(path: &Path) -> Option<String> {
     }
     if GENERIC_NAMES.contains(&name.trim_end_matches(|c: char| c.is_ascii_digit())) {
         // the year tells the folder of a film from `Downloads`
-        return folder
-            .filter(|folder| folder.split(' ').skip(1).any(|word| word.starts_with('(') && is_year(bare(word))));
+        let film = folder
+            .filter(|folder| folder.split(' ').skip(1).any(|word| word.starts_with('(') && is_year(bare(word))))?;
+        return Some(if GENERIC_NAMES.contains(&name.trim_end_matches('0')) {
+            film
+        } else {
+            format!("{film} ({stem})")
+        });
     }
     release_title(stem)
 }
@@ -46,6 +51,10 @@ fn release_title(name: &str) -> Option<String> {
     let mut title: Vec<_> = words[..words.iter().position(is_tag)?].iter().map(|word| (*word).to_owned()).collect();
     title.pop_if(|word| word == "-");
     match title.iter().rposition(|word| is_year(bare(word))).filter(|at| *at > 0) {
+        // a date, as cameras write it
+        Some(at) if title.get(at + 1).is_some_and(|month| month.len() == 2 && month.parse::<u8>().is_ok()) => {
+            return None;
+        }
         Some(at) => title[at] = format!("({})", bare(&title[at])),
         // `clip_720p` and `clip_1080p` differ only in their tag
         None if title.is_empty() || words.iter().filter(|word| is_tag(word)).count() < 2 && !name.contains('.') => {
@@ -53,11 +62,20 @@ fn release_title(name: &str) -> Option<String> {
         }
         None => {}
     }
+    title.extend(
+        words[title.len()..].iter().flat_map(|word| word.split('-')).find(|word| is_part(word)).map(str::to_owned),
+    );
     Some(title.join(" "))
 }
 
 fn bare(word: &str) -> &str {
     word.trim_matches(['(', ')', '[', ']'])
+}
+
+/// Such as `CD2`.
+fn is_part(word: &str) -> bool {
+    let name = word.trim_end_matches(|c: char| c.is_ascii_digit());
+    name != word && ["cd", "part", "disc"].contains(&name.to_lowercase().as_str())
 }
 
 fn is_year(word: &str) -> bool {
@@ -80,6 +98,8 @@ mod tests {
             ("/Heat (1995)/movie.mkv", "Heat (1995)"),
             ("/a/City.Lights.1931.1080p.BluRay.x264-GRP.mkv", "City Lights (1931)"),
             ("/Blade.Runner.2049.2017.2160p.WEB-DL/title00.mkv", "Blade Runner 2049 (2017)"),
+            ("/Rome (2019)/video10.mp4", "Rome (2019) (video10)"),
+            ("/a/Film.1999.DVDRip.XviD.CD2.avi", "Film (1999) CD2"),
             ("/a/1917.2019.720p.mkv", "1917 (2019)"),
             ("/a/Metropolis (1927) - [1080p].mp4", "Metropolis (1927)"),
             ("/a/Some.Show.S01E02.HDTV.avi", "Some Show S01E02"),
@@ -92,6 +112,7 @@ mod tests {
             "/Downloads/video.mp4",
             "/a/Holiday.2019.mp4",
             "/a/1080p.mp4",
+            "/a/VID_2023_05_01_1080p.mp4",
             "/a/clip_720p.mp4",
             "/Heat (1995)/trailer.mkv",
         ] {

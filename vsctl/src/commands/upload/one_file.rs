@@ -51,13 +51,15 @@ pub(crate) struct TransferOptions {
     pub(crate) session: Option<UploadId>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct UploadOutcome {
     pub(crate) path: String,
     pub(crate) session: Option<v1::Session>,
     pub(crate) bytes: u64,
     pub(crate) sha256: Option<String>,
     pub(crate) failure: Option<Failure>,
+    /// The resume record of a file that is uploaded, if it is one of several.
+    pub(crate) record: Option<PathBuf>,
 }
 
 /// `is_alone`: it is the only file of the command, and says what an interruption means.
@@ -69,7 +71,7 @@ pub(crate) async fn upload_file(
     app: &App,
 ) -> UploadOutcome {
     let path = input.name();
-    let mut outcome = UploadOutcome { path, session: None, bytes: 0, sha256: None, failure: None };
+    let mut outcome = UploadOutcome { path, ..UploadOutcome::default() };
     match Box::pin(upload_input(input, is_alone, transfer, reporter, app, &mut outcome)).await {
         Ok(session) => {
             outcome.failure = session_failure(&session);
@@ -105,8 +107,14 @@ async fn upload_input(
     let mut known_hash = None;
     let mut options = transfer.options.clone();
     let (cluster, endpoints) = (transfer.cluster.parse().ok(), app.connection.endpoints.value.clone());
-    let mut new_record =
-        ResumeRecord { upload: new_upload(), path: PathBuf::new(), node_addr: String::new(), cluster, endpoints };
+    let mut new_record = ResumeRecord {
+        upload: new_upload(),
+        path: PathBuf::new(),
+        node_addr: String::new(),
+        cluster,
+        endpoints,
+        sending_time: Duration::ZERO,
+    };
     let (mut resume_file, mut record) = (None, None);
     if let Source::File(file) = &source {
         options = options.for_file(&file.path, &transfer.roots);
@@ -124,7 +132,7 @@ async fn upload_input(
     let client = match record.as_ref().map(|record| record.node_addr.clone()).filter(|addr| !addr.is_empty()) {
         // first the node that had the bytes; other nodes know which one has them now
         Some(addr) => {
-            let others = app.connection.endpoints.value.iter().filter(|other| **other != addr);
+            let others = app.connection.endpoints.value.iter().chain(&transfer.nodes).filter(|other| **other != addr);
             app.connect_to(&[&[addr.clone()][..], &others.cloned().collect::<Vec<_>>()].concat()).await?
         }
         None => app.node_client().await?,
@@ -139,7 +147,7 @@ async fn upload_input(
         nodes: &transfer.nodes,
         is_alone,
         may_start_over: transfer.session.is_none(),
-        sending_time: Duration::ZERO,
+        sending_time: record.as_ref().map_or(Duration::ZERO, |record| record.sending_time),
         host_lost_at: None,
         limiter: &transfer.limiter,
         task: &task,
@@ -154,6 +162,7 @@ async fn upload_input(
         has_begun: false,
     };
     let result = uploader.run(transfer.wait).await;
+    outcome.record = uploader.resume_file.filter(|_| result.is_ok()).and_then(|(file, _)| file.keep_finished());
     match &source {
         Source::File(file) => outcome.sha256 = outcome.sha256.take().or(file.hash().map(|hash| hash.to_string())),
         Source::Stream(stream) => {

@@ -1,7 +1,7 @@
 //! Resume records: which upload session a file belongs to, kept on disk so that the same command can resume it.
 //!
 //! The key of a record has the path, size and modification time of the file, the cluster, and all options. Records are files in the
-//! XDG state directory. Each is locked while its upload runs, and deleted when the upload has ended.
+//! XDG state directory. Each is locked while its upload runs, and deleted when the command has ended.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -21,6 +21,8 @@ use vs_core::{
 
 /// How long records are kept. Sessions of the server expire sooner.
 const KEEP_FOR: Duration = Duration::from_secs(30 * 86_400);
+/// The subfolder with records of files that are uploaded, while others of their command are not.
+const FINISHED: &str = "finished";
 const RECORD_BYTES_MAX: u64 = 64 << 10;
 
 /// Identifies a file and the command that uploads it.
@@ -49,6 +51,9 @@ pub(crate) struct ResumeRecord {
     /// Where the command looked for it.
     #[serde(default)]
     pub(crate) endpoints: Vec<String>,
+    /// About how long it took to send the bytes that the session has.
+    #[serde(default)]
+    pub(crate) sending_time: Duration,
 }
 
 /// The file of a record, locked while this value exists.
@@ -66,6 +71,7 @@ impl ResumeFile {
         let path = folder.join(format!("{name}.json"));
         let open = || {
             fs::create_dir_all(&folder)?;
+            let _ = fs::rename(folder.join(FINISHED).join(format!("{name}.json")), &path);
             delete_old(&folder);
             OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(&path)
         };
@@ -97,6 +103,13 @@ impl ResumeFile {
         }
     }
 
+    /// Keeps the record of an uploaded file, so that an interrupted command does not send it again. Returns its path.
+    pub(crate) fn keep_finished(self) -> Option<PathBuf> {
+        let folder = self.path.with_file_name(FINISHED);
+        let kept = folder.join(self.path.file_name()?);
+        fs::create_dir_all(folder).and_then(|()| fs::rename(&self.path, &kept)).ok().map(|()| kept)
+    }
+
     pub(crate) fn delete(self) {
         let _ = fs::remove_file(&self.path);
     }
@@ -112,6 +125,15 @@ pub(crate) fn record_of_other_cluster(state_dir: &Path, new: &ResumeRecord) -> O
             .filter(|cluster| *cluster != now && (&old.path, &old.endpoints) == (&new.path, &new.endpoints))?;
         Some((file.path(), cluster))
     })
+}
+
+/// Deletes the records of a command that has ended, and those of commands that were never resumed.
+pub(crate) fn delete_finished(records: &[PathBuf]) {
+    records.iter().for_each(|record| drop(fs::remove_file(record)));
+    if let Some(folder) = records.first().and_then(|record| record.parent()) {
+        delete_old(folder);
+        let _ = fs::remove_dir(folder);
+    }
 }
 
 fn delete_old(folder: &Path) {
@@ -144,6 +166,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let video = Path::new("/videos/a.mp4");
         let record = ResumeRecord {
+            sending_time: Duration::ZERO,
             cluster: None,
             endpoints: Vec::new(),
             upload: UploadId::from_random([7; 16]),

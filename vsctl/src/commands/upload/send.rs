@@ -34,8 +34,10 @@ use super::{
 };
 use crate::{app::App, output::progress::ProgressTask};
 
-/// The longest wait for the node with the bytes, while another node could take them again.
-const HOST_WAIT_MAX: Duration = Duration::from_secs(20);
+/// The longest wait for the node with the bytes, while another node could take them again: enough for a reboot.
+const HOST_WAIT_MAX: Duration = Duration::from_secs(300);
+/// How far the sending time in the resume record may be behind.
+const RECORD_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a watch may be silent before it is checked whether that node is still up.
 const HOST_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Messages that wait for the network.
@@ -71,7 +73,7 @@ pub(crate) struct Uploader<'a> {
     pub(crate) is_alone: bool,
     /// Not if the user named the session: a new one would lack its options.
     pub(crate) may_start_over: bool,
-    /// How long this command took to send the bytes that the session has.
+    /// How long it took to send the bytes that the session has.
     pub(crate) sending_time: Duration,
     /// Since when the node with the bytes does not answer.
     pub(crate) host_lost_at: Option<Instant>,
@@ -83,14 +85,18 @@ impl Uploader<'_> {
         let result = self.send_and_watch(wait).await;
         let is_over = match &result {
             // once all bytes are sent, the cluster finishes the upload itself
-            Ok(_) => true,
+            Ok(_) if self.is_alone => true,
+            Ok(_) => {
+                self.save_resume_record("");
+                false
+            }
             Err(failure) if failure.code == ErrorCode::LocalFile => {
                 self.abort().await;
                 true
             }
             Err(failure) => !failure.code.is_retryable() && failure.code != ErrorCode::OtherCluster,
         };
-        if let Some((file, _)) = self.resume_file.take().filter(|_| is_over) {
+        if let Some((file, _)) = self.resume_file.take_if(|_| is_over) {
             file.delete();
         }
         result
@@ -111,12 +117,15 @@ impl Uploader<'_> {
         let waited = self.host_lost_at.get_or_insert_with(Instant::now).elapsed();
         // acknowledged bytes of standard input cannot be read again
         let has_all_bytes = matches!(self.source, Source::File(_)) || self.sending_time.is_zero();
+        if !self.may_start_over || !has_all_bytes {
+            return false;
+        }
+        if waited < self.sending_time.min(HOST_WAIT_MAX) {
+            self.retry_budget.reset();
+            return false;
+        }
         // the cluster refuses the abort once the original is stored, and then goes on by itself
-        if !self.may_start_over
-            || !has_all_bytes
-            || waited < self.sending_time.min(HOST_WAIT_MAX)
-            || !self.abort().await
-        {
+        if !self.abort().await {
             return false;
         }
         self.task.note(&format!("{} does not answer: sending to {}", NodeId(session.node), self.client.addr()));
@@ -172,7 +181,7 @@ impl Uploader<'_> {
         let mut session = self.begin().await?;
         if self.is_resumed && self.has_ended(&session).await? {
             info!(upload = %self.upload, "the earlier session has ended, starting a new one");
-            self.is_resumed = false;
+            (self.is_resumed, self.sending_time) = (false, Duration::ZERO);
             self.upload = new_upload();
             self.save_resume_record(&session.node_addr);
             session = self.begin().await?;
@@ -182,14 +191,22 @@ impl Uploader<'_> {
             return Ok(session);
         }
         self.save_resume_record(&session.node_addr);
-        let unreachable = self.connect_to_upload_host(&session).await.err();
+        let answering = self.client.clone();
+let unreachable = self.connect_to_upload_host(&session).await.err();
         match (self.send(session.durable_offset).await, unreachable) {
             // this node is not the one that has the bytes
             (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => {
                 self.leave_lost_host(&session).await;
-                Err(unreachable)
+                let what = format!("{}; `--no-resume` starts over on another node", unreachable.what);
+                Err(if self.sending_time > RECORD_INTERVAL { Failure { what, ..unreachable } } else { unreachable })
             }
-            (result, _) => result,
+            // a frozen node, or a proxy in front of a dead one, accepts connections
+(Err(failure), None) if failure.code == ErrorCode::Unreachable && answering.addr() != self.client.addr() => {
+self.client = answering;
+self.leave_lost_host(&session).await;
+Err(failure)
+}
+(result, _) => result,
         }
     }
 
@@ -203,7 +220,7 @@ impl Uploader<'_> {
         self.finish().await
     }
 
-    /// Starts a session. If the server has no space, it hashes the file and tries again: the library may have the same bytes already.
+    /// Starts a session. If the server has no space, it hashes the file and tries again: the library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
         let session = self.begin_session().await;
         let has_no_space = session.as_ref().is_err_and(|failure| failure.code == ErrorCode::NoSpace);
@@ -242,9 +259,20 @@ impl Uploader<'_> {
         }
     }
 
+    fn add_sending_time(&mut self, more: Duration) {
+        (self.sending_time, self.host_lost_at) = (self.sending_time + more, None);
+        if let Some((file, record)) = &mut self.resume_file
+            && record.sending_time + RECORD_INTERVAL < self.sending_time
+        {
+            record.sending_time = self.sending_time;
+            file.write(record);
+        }
+    }
+
     fn save_resume_record(&mut self, node_addr: &str) {
         if let Some((file, record)) = &mut self.resume_file {
             (record.upload, record.node_addr) = (self.upload, node_addr.to_owned());
+            record.sending_time = self.sending_time;
             file.write(record);
         }
     }
@@ -331,8 +359,7 @@ impl Uploader<'_> {
                 ack = acks.message() => match ack.map_err(|status| failure(&status))? {
                     Some(ack) => {
                         durable = ack.durable_offset.max(durable);
-                        self.sending_time += std::mem::replace(&mut acknowledged_at, Instant::now()).elapsed();
-                        self.host_lost_at = None;
+                        self.add_sending_time(std::mem::replace(&mut acknowledged_at, Instant::now()).elapsed());
                         watchdog.reset();
                         self.retry_budget.reset();
                         self.task.set(durable, self.size().unwrap_or(0));

@@ -3,7 +3,7 @@
 //! A sender that stores or checks a chunk includes its applied log index. A higher index than that of a delete decision
 //! voids the decision: the chunk may be needed again.
 //!
-//! A delete starts here, which checks the decision, and ends here. A request for a chunk is recorded here, waits for
+//! A delete registers with the fence, which checks its decision. A request for a chunk records its index, waits for
 //! deletes in flight, and then looks for the chunk. So one of them always knows of the other:
 //! - A request before the check makes the delete void.
 //! - A request after the check waits until the delete has ended, and does not find the chunk.

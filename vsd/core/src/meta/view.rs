@@ -28,7 +28,7 @@ use super::{
         settings::{self, SettingName},
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadRecord, Uploads},
-        videos::{self, ListPosition, VideoRecord, Videos},
+        videos::{self, ByFileName, ByTitle, ListPosition, VideoRecord, Videos},
     },
     tables::{KvStore, TableError},
 };
@@ -110,26 +110,29 @@ impl<'a> View<'a> {
         videos::of_asset(self.tables, asset, clamped(limit))
     }
 
-    /// The video that `text` names: an id, a prefix of one or an exact title, or else the name of its file. A prefix of
-    /// the shortest length comes last, because words such as "300" and "Ace" look like one.
+    /// The video that `text` names: an id, a prefix of one or an exact title. Or else the name of its file or a prefix of the
+    /// shortest length, which words such as "300" and "Ace" look like.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
-        let mut found = self.videos_with_prefix(text, ID_PREFIX_MIN + 1)?;
-        for video in videos::with_title(self.tables, text, CANDIDATES_MAX + 1)? {
-            if found.iter().all(|known| known.id != video.id) {
-                found.push(video);
-            }
-        }
+        let mut found = self.videos_with_id_or_title(text)?;
         if found.is_empty() {
-            found = self.videos_with_file_name(text)?;
+            found = [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat();
         }
-        if found.is_empty() {
-            found = self.videos_with_prefix(text, ID_PREFIX_MIN)?;
-        }
+        found.sort_by_key(|video| video.id);
+        found.dedup_by_key(|video| video.id);
         if found.len() > 1 {
             found.truncate(CANDIDATES_MAX);
             return Ok(VideoMatch::Ambiguous(found));
         }
         Ok(found.pop().map_or(VideoMatch::None, |video| VideoMatch::One(Box::new(video))))
+    }
+
+    /// The first choice of [`Self::resolve`].
+    pub fn videos_with_id_or_title(&self, text: &str) -> Read<Vec<VideoRecord>> {
+        Ok([
+            self.videos_with_prefix(text, ID_PREFIX_MIN + 1)?,
+            videos::named::<ByTitle>(self.tables, text, CANDIDATES_MAX + 1)?,
+        ]
+        .concat())
     }
 
     fn videos_with_prefix(&self, text: &str, digits_min: usize) -> Read<Vec<VideoRecord>> {
@@ -138,14 +141,17 @@ impl<'a> View<'a> {
         Ok(found.into_iter().map(|(_, video)| video).collect())
     }
 
-    /// Reads all videos: there is no index for it.
+    /// Reads all videos while the index is incomplete.
     fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
+        if self.upgrade()?.has_age_index() {
+            return videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1);
+        }
         let (mut found, mut after) = (Vec::new(), None);
         while found.len() <= CANDIDATES_MAX {
             let page = self.videos(after, PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { break };
             after = Some(last.id);
-            found.extend(page.into_iter().filter(|video| video.has_file_name(name)));
+            found.extend(page.into_iter().filter(|video| video.file_names().any(|known| known == name)));
         }
         Ok(found)
     }
@@ -253,6 +259,11 @@ impl<'a> View<'a> {
         load::<Nodes>(self.tables, &id)
     }
 
+    /// The ids under which layouts may name a node: those from before it rejoined, and its own.
+    pub fn ids_of(&self, node: NodeId) -> Read<Vec<NodeId>> {
+        Ok(self.node(node)?.into_iter().flat_map(|node| node.previous_ids).chain([node]).collect())
+    }
+
     /// Nodes in the order of their ids, including removed ones.
     pub fn nodes(&self, after: Option<NodeId>, limit: u32) -> Read<Vec<NodeRecord>> {
         self.list::<Nodes>(after, limit)
@@ -285,7 +296,7 @@ impl<'a> View<'a> {
     pub fn first_epoch_placing_on(&self, node: NodeId) -> Read<Option<Epoch>> {
         let mut layouts = layouts::layouts_in_use(self.tables)?;
         layouts.extend(self.current_layout()?);
-        Ok(layouts.into_iter().find(|layout| layouts::may_hold_chunks(layout, node)).map(|layout| layout.epoch))
+        Ok(layouts::first_placing_on(&layouts, &self.ids_of(node)?))
     }
 
     /// None before the bootstrap.

@@ -64,8 +64,8 @@ impl<S: NodeHost> Repairer<S> {
                 Some(job) => vec![control(job, JobAction::Pause)],
                 None => {
                     let term = self.host.leader_term().ok_or_else(not_leader)?;
-                    vec![Command::JobPut {
-                        job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
+                    // the state learns of a new term by its first tick
+vec![Command::Tick { term, elapsed_ms: 0 }, Command::JobPut { job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
                         term,
                     }]
                 }

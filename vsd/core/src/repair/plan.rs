@@ -419,7 +419,9 @@ mod tests {
             };
             let newest = layout(3, &[8, 1, 6, 2, 5]);
             let fallback = has_fallback.then_some(&newest);
-            let placement = GroupPlacement { group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, misplaced: &misplaced };
+            let placement = GroupPlacement {
+                group: &group, placed_layout: &since, target: &target, fallback_layout: fallback, misplaced: &misplaced,
+            };
             let plan = placement.plan_repair(state_of, reported);
 
             let mut after = has.clone();
@@ -435,7 +437,8 @@ mod tests {
                 let all_there = |(node, chunk): (NodeId, &ChunkRef)| !up(node) || after.contains(&(node, chunk.hash));
                 prop_assert!(group.replica_locations(fallback).all(all_there));
             }
-            let reachable: BTreeSet<_> = placement.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
+            let reachable: BTreeSet<_> =
+                placement.replicas_to_query().into_iter().filter(|pair| has.contains(pair) && up(pair.0)).collect();
             let distinct = if kind == 1 {
                 reachable.iter().map(|(_, chunk)| chunk).collect::<BTreeSet<_>>().len()
             } else {

@@ -107,6 +107,9 @@ impl<D: Disk> Compaction<D> {
     /// `None` if the disk has no room for it. The headers of moved records keep their blocks until the file is removed.
     fn fitted(self, reader: &EngineReader<D>) -> Option<Self> {
         let free = reader.0.disk.space().map_or(u64::MAX, |space| space.free);
+        if reader.0.disk.keeps_punched_space() {
+            return (self.bytes_total <= free).then_some(self);
+        }
         let room = free.checked_sub(self.records.len() as u64 * BLOCK_BYTES)?;
         let fits = self.records.iter().all(|entry| record_bytes(entry.location.payload_bytes()) - BLOCK_BYTES <= room);
         fits.then_some(Self { is_short_of_space: room < BATCH_ROOM_BYTES.min(self.bytes_total), ..self })

@@ -59,6 +59,10 @@ pub trait Disk: Debug + Send + Sync {
     /// Makes the file's contents and length durable.
     fn sync(&self, file: &Self::File) -> io::Result<()>;
     fn space(&self) -> io::Result<DiskSpace>;
+    /// Whether the space of a hole may stay in use until its file is removed, as on btrfs.
+    fn keeps_punched_space(&self) -> bool {
+        false
+    }
 }
 
 /// Space for deletes on a full disk: a thousand tombstones, which free up to 2 GiB.

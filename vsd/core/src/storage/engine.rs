@@ -57,6 +57,8 @@ pub struct Engine<D: Disk> {
     is_dir_synced: bool,
     /// Moved tombstones, with the superblock that they were in.
     moved_tombstones: BTreeSet<(u32, ChunkKey, u64)>,
+    /// Superblocks whose name is gone. They are never punched: the file may only have been moved.
+    nameless: BTreeSet<u32>,
 }
 
 impl<D: Disk> Engine<D> {
@@ -83,6 +85,7 @@ impl<D: Disk> Engine<D> {
             first_number,
             is_dir_synced,
             moved_tombstones: BTreeSet::new(),
+            nameless: BTreeSet::new(),
         };
         // chunks are accepted only while the reserve is complete
         if engine.ensure_spare().is_ok() && engine.has_reserve() {
@@ -161,6 +164,7 @@ impl<D: Disk> Engine<D> {
     /// open. Returns its number and whether all were saved. Those that were not count as damaged.
     pub fn rescue_removed_file(&mut self) -> Option<(u32, bool)> {
         let number = self.reader().removed_file()?;
+        self.nameless.insert(number);
         let names = self.shared.disk.list().ok()?;
         self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
         if self.check_writable().is_ok() && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number) {
@@ -414,7 +418,7 @@ impl<D: Disk> Engine<D> {
 
     /// Frees the blocks of records, except those with their headers.
     fn punch(&self, obsolete: Vec<PackedLocation>) {
-        for old_location in obsolete {
+        for old_location in obsolete.into_iter().filter(|old| !self.nameless.contains(&old.number())) {
             let bytes = record_bytes(old_location.payload_bytes()) - BLOCK_BYTES;
             let Some(superblock) = self.shared.state().files.get(old_location.number()).cloned() else { continue };
             // if that fails, compaction frees them later

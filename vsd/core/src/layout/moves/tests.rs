@@ -122,7 +122,7 @@ fn space_check_and_its_message() {
     let says = |used, incoming, outgoing| outlook(used, incoming, outgoing).to_string();
     assert_eq!(says(90, 6, 0), "n3 would be 96 % full: 96.0 GiB of 100.0 GiB (limit 95 %)");
     assert_eq!(reported(85, Some(5), 6, 0).to_string(), "n3 would be 91 % full: 91.0 GiB of 100.0 GiB (limit 90 %)");
-    assert_eq!(says(90, 6, 1), "n3 has room for 6.0 GiB only as the 1.0 GiB that leave it are dropped there");
+    assert_eq!(says(90, 6, 1), "n3 has room for 6.0 GiB only after the 1.0 GiB that move away are deleted");
     assert_eq!(NodeForecast { usage: None, ..outlook(0, 1, 0) }.check_space(), SpaceCheck::Unknown);
     let shift = LayoutDiff { nodes: [(NodeId(3), outlook(0, 1, 0).shift)].into() };
     assert_eq!(shift.forecast(&BTreeMap::new()), [NodeForecast { usage: None, ..outlook(0, 1, 0) }]);

@@ -121,6 +121,7 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn node_update(&mut self, id: NodeId, spec: &NodeSpec, dirs: &[DirSpec]) -> ApplyResult {
         check_node(spec)?;
         check_dirs(dirs)?;
+        self.check_build(spec)?;
         let node = self.require_registered_node(id)?;
         self.put_node(&NodeRecord { spec: spec.clone(), ..node })?;
         let dirs = self.update_dirs(id, dirs)?;
@@ -230,8 +231,7 @@ impl ApplyContext<'_, '_> {
 
     /// The oldest epoch in use by which the node may hold chunks, as their place or as a handoff node.
     fn may_hold_chunks(&self, id: NodeId) -> Result<Option<Epoch>, ApplyError> {
-        let layouts = layouts::layouts_in_use(self.txn)?;
-        Ok(layouts.into_iter().find(|layout| layouts::may_hold_chunks(layout, id)).map(|layout| layout.epoch))
+        Ok(layouts::first_placing_on(&layouts::layouts_in_use(self.txn)?, &self.view().ids_of(id)?))
     }
 
     /// A node that exists and was not removed.

@@ -10,7 +10,7 @@ use crate::meta::{
         rejection::{Reason, Rejection},
         response::Response,
         upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
-        videos::ByAge,
+        videos,
     },
     tables::{KvStore, TableError},
     view::View,
@@ -23,7 +23,10 @@ use crate::meta::{
 pub fn blocked_by_old_node(tables: &dyn KvStore, command: &Command) -> Result<Option<Rejection>, TableError> {
     let needed = command.version();
 
-    let older = nodes::all(tables)?.into_iter().find(|node| !node.removed && node.spec.command_version() < needed);
+    // a node without its log cannot announce its upgrade, and never reads that log again
+    let is_replaced = |node| matches!(command, Command::NodeRejoin { previous, .. } if *previous == node);
+    let mut readers = nodes::all(tables)?.into_iter().filter(|node| !node.removed && !is_replaced(node.id));
+    let older = readers.find(|node| node.spec.command_version() < needed);
     Ok(older.map(|node| Reason::NotUpgraded { node: node.id, needed }.into()))
 }
 
@@ -47,7 +50,7 @@ impl ApplyContext<'_, '_> {
         let mut record = UpgradeRecord { version: version.max(before.version), indexed_until: None };
         if record.updates_age_index() && !before.has_age_index() {
             let page = self.view().videos(before.indexed_until, PAGE_ITEMS_MAX)?;
-            page.iter().for_each(|video| self.txn.put::<ByAge>(&video.position().key(), &()));
+            page.iter().for_each(|video| videos::add_to_v4_indexes(self.txn, video));
             record.indexed_until = page.get(PAGE_ITEMS_MAX as usize - 1).map(|last| last.id);
         }
         self.txn.put::<Upgrade>(&(), &record);

@@ -1,6 +1,7 @@
 //! Codes with parameters, stored where command version 3 stored a sentence.
 //!
 //! A code is stored as a string of JSON, such as `{"no_node":{"node":2}}`, so that nodes of version 3 can decode it.
+//! The same as a map or a bare name, which some builds of version 3 wrote, is read too.
 
 /// Implements `Serialize` and `Deserialize` for an enum with `#[serde(remote = "Self")]` and a variant `Text`, which
 /// takes sentences and the codes of newer builds as they are.
@@ -20,10 +21,26 @@ macro_rules! stored_as_text {
 
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                let text = <String as serde::Deserialize>::deserialize(deserializer)?;
-                let mut json = serde_json::Deserializer::from_str(&text);
-                let code = Self::deserialize(&mut json).and_then(|code| json.end().map(|()| code));
-                Ok(code.unwrap_or(Self::Text(text)))
+                struct Stored;
+                impl<'de> serde::de::Visitor<'de> for Stored {
+                    type Value = $name;
+
+                    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        f.write_str("a code or a sentence")
+                    }
+
+                    fn visit_str<E>(self, text: &str) -> Result<$name, E> {
+                        let mut json = serde_json::Deserializer::from_str(text);
+                        let code = $name::deserialize(&mut json).and_then(|code| json.end().map(|()| code));
+                        let bare = || $name::deserialize(serde::de::value::StrDeserializer::<serde_json::Error>::new(text));
+                        Ok(code.or_else(|_| bare()).unwrap_or_else(|_| $name::Text(text.to_owned())))
+                    }
+
+                    fn visit_map<A: serde::de::MapAccess<'de>>(self, map: A) -> Result<$name, A::Error> {
+                        $name::deserialize(serde::de::value::MapAccessDeserializer::new(map))
+                    }
+                }
+                deserializer.deserialize_any(Stored)
             }
         }
     };

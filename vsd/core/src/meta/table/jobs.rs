@@ -224,7 +224,8 @@ mod tests {
         use vs_core::codec::decode;
         assert_eq!(decode(b"\x01\xa6paused"), Ok(JobNote::Paused));
         assert_eq!(decode(b"\x01\xacjob j4 again"), Ok(JobNote::Text("job j4 again".to_owned())));
-        assert_eq!(decode(b"\x01\x81\xa6future\x81\xa4node\x02"), Ok(JobNote::Text("future".to_owned())));
+        let future = r#"{"future":{"node":2}}"#;
+assert_eq!(decode(&vs_core::codec::encode(&future)), Ok(JobNote::Text(future.to_owned())));
     }
 
     #[test]

@@ -85,6 +85,11 @@ pub(crate) fn may_hold_chunks(layout: &Layout, node: NodeId) -> bool {
     layout.nodes[at].desired_state == DesiredState::In || layout.slots().iter().any(has_node)
 }
 
+/// The epoch of the first layout by which a node with these ids may get chunks.
+pub(crate) fn first_placing_on(layouts: &[Layout], ids: &[NodeId]) -> Option<Epoch> {
+    layouts.iter().find(|layout| ids.iter().any(|id| may_hold_chunks(layout, *id))).map(|layout| layout.epoch)
+}
+
 /// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor needed by an asset.
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
     let oldest = epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !injected!(EpochForgottenTooEarly));

@@ -14,7 +14,7 @@ pub const BASE_COMMAND_VERSION: u32 = 3;
 pub struct UpgradeRecord {
     /// All nodes apply this version, and older builds cannot join.
     pub version: u32,
-    /// While existing videos are added to the index by age: the last one that was.
+    /// While existing videos are added to the indexes by age and file name: the last one that was.
     pub indexed_until: Option<VideoId>,
 }
 
@@ -25,13 +25,13 @@ impl Default for UpgradeRecord {
 }
 
 impl UpgradeRecord {
-    /// Whether changes of videos update the index by age.
+    /// Whether changes of videos update the indexes by age and file name.
     #[must_use]
     pub fn updates_age_index(&self) -> bool {
         self.version >= 4
     }
 
-    /// Whether that index has all videos.
+    /// Whether those indexes have all videos.
     #[must_use]
     pub fn has_age_index(&self) -> bool {
         self.updates_age_index() && self.indexed_until.is_none()

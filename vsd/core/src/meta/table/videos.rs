@@ -1,4 +1,4 @@
-//! Listed videos, with indexes by exact title, by asset and by age.
+//! Listed videos, with indexes by exact title, asset, age and file name.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -52,10 +52,10 @@ impl VideoRecord {
         ListPosition { index: self.listed_index.unwrap_or(0), created_ms: self.created_ms, id: self.id }
     }
 
-    /// Whether its file had this name, with or without the extension.
-    pub(crate) fn has_file_name(&self, name: &str) -> bool {
+    /// The name of its file, with and without the extension.
+    pub(crate) fn file_names(&self) -> impl Iterator<Item = &str> {
         let stem = self.file_name.rsplit_once('.').map(|(stem, _)| stem);
-        !name.is_empty() && (self.file_name == name || stem == Some(name))
+        stem.into_iter().chain([self.file_name.as_str()]).filter(|name| !name.is_empty())
     }
 }
 
@@ -124,22 +124,36 @@ impl TableDef for ByAge {
     type Value = ();
 }
 
+pub(crate) struct ByFileName;
+
+impl TableDef for ByFileName {
+    const TAG: u8 = 0x14;
+    type Id = (Hash, VideoId);
+    type Value = ();
+}
+
+/// Adds a video to the indexes of command version 4.
+pub(crate) fn add_to_v4_indexes(txn: &mut Txn<'_>, video: &VideoRecord) {
+    txn.put::<ByAge>(&video.position().key(), &());
+    video.file_names().for_each(|name| txn.put::<ByFileName>(&(name_hash(name), video.id), &()));
+}
+
 fn updates_age_index(txn: &Txn<'_>) -> Result<bool, TableError> {
     Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().updates_age_index())
 }
 
-fn title_hash(title: &str) -> Hash {
-    Hash::of(title.as_bytes())
+fn name_hash(name: &str) -> Hash {
+    Hash::of(name.as_bytes())
 }
 
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
     remove(txn, video.id)?;
     txn.put::<Videos>(&video.id, video);
-    txn.put::<ByTitle>(&(title_hash(&video.title), video.id), &());
+    txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());
     txn.put::<ByAsset>(&(video.asset, video.id), &());
     if updates_age_index(txn)? {
-        txn.put::<ByAge>(&video.position().key(), &());
+        add_to_v4_indexes(txn, video);
     }
     Ok(())
 }
@@ -147,17 +161,23 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
 pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
     if let Some(old) = txn.load::<Videos>(&id)? {
         txn.delete::<Videos>(&id);
-        txn.delete::<ByTitle>(&(title_hash(&old.title), id));
+        txn.delete::<ByTitle>(&(name_hash(&old.title), id));
         txn.delete::<ByAsset>(&(old.asset, id));
         if updates_age_index(txn)? {
             txn.delete::<ByAge>(&old.position().key());
+            old.file_names().for_each(|name| txn.delete::<ByFileName>(&(name_hash(name), id)));
         }
     }
     Ok(())
 }
 
-pub(crate) fn with_title(tables: &dyn KvStore, title: &str, limit: usize) -> Result<Vec<VideoRecord>, TableError> {
-    let found = page::<ByTitle>(tables, &key::<ByTitle>(&title_hash(title)), None, limit)?;
+/// Looks a name up in [`ByTitle`] or [`ByFileName`].
+pub(crate) fn named<I: TableDef<Id = (Hash, VideoId), Value = ()>>(
+    tables: &dyn KvStore,
+    name: &str,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
+    let found = page::<I>(tables, &key::<I>(&name_hash(name)), None, limit)?;
     records(tables, found.into_iter().map(|((_, video), ())| video))
 }
 
@@ -207,7 +227,7 @@ mod tests {
         fn videos_round_trip(a: ([u8; 16], u64, String, Option<u64>), b: ([u8; 16], u64, String, Option<u64>)) {
             let (a, b) = (video(a.0, a.1, a.2, a.3), video(b.0, b.1, b.2, b.3));
             round_trip::<Videos>((a.id, a.clone()), (b.id, b.clone()));
-            round_trip::<ByTitle>(((title_hash(&a.title), a.id), ()), ((title_hash(&b.title), b.id), ()));
+            round_trip::<ByTitle>(((name_hash(&a.title), a.id), ()), ((name_hash(&b.title), b.id), ()));
             round_trip::<ByAsset>(((a.asset, a.id), ()), ((b.asset, b.id), ()));
         }
 

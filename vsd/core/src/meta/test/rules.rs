@@ -429,10 +429,10 @@ fn videos_resolve_by_unique_id_prefix() {
     }
     let resolved = |text: &str| meta.view().resolve(text).expect("readable");
     let whole = video_id(0x11).to_string();
-    for text in [whole.as_str(), &whole.to_uppercase(), "1111", "11111", "11111111-1"] {
+    for text in [whole.as_str(), &whole.to_uppercase(), "111", "1111", "11111", "11111111-1"] {
         assert!(matches!(resolved(text), VideoMatch::One(video) if video.id == video_id(0x11)), "{text}");
     }
-    for text in ["111", "1113", "", "Film", &format!("{whole}0")] {
+    for text in ["11", "1113", "", "Film", &format!("{whole}0")] {
         assert_eq!(resolved(text), VideoMatch::None, "{text}");
     }
     meta.run(edit(0x12, None, "1111", &[]));

@@ -24,10 +24,14 @@ fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
     let rejoin = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(1) };
     assert!(blocked_by_old_node(&meta.tables, &rejoin).expect("readable").is_some());
     assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
+    let of_old_node = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(2) };
+    assert_eq!(blocked_by_old_node(&meta.tables, &of_old_node), Ok(None));
     assert_eq!(code(&meta.run(step.clone())), Some(ErrorCode::NotSupported));
     meta.run(removal(2));
     assert_eq!(meta.run(step), Response::Done);
     assert_eq!(code(&meta.run(join(3))), Some(ErrorCode::NotSupported));
+    let downgrade = Command::NodeUpdate { node: NodeId(1), spec: spec(), dirs: vec![] };
+    assert_eq!(code(&meta.run(downgrade)), Some(ErrorCode::NotSupported));
     assert_eq!((next_upgrade_step(&meta.tables), blocked_by_old_node(&meta.tables, &rejoin)), (Ok(None), Ok(None)));
 }
 
@@ -37,14 +41,14 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     let id = |n: u64| VideoId(Uuid::from_u128(Hash::of(&n.to_le_bytes()).leading_u64().into()));
     let mut txn = Txn::new(&meta.tables);
     for n in 0..2_100 {
-        let (title, description, tags, file_name) = Default::default();
+        let (title, description, tags) = Default::default();
         let video = VideoRecord {
             id: id(n),
             asset: AssetId(9_000 + n),
             title,
             description,
             tags,
-            file_name,
+            file_name: format!("take{n}.mp4"),
             created_ms: n,
             revision: 1,
             trashed: None,
@@ -65,12 +69,21 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
         steps += 1;
     }
     assert_eq!(steps, 3);
+    let is_found = |name| matches!(meta.view().resolve(name), Ok(crate::meta::view::VideoMatch::One(_)));
+    assert_eq!(["take30", "take2099.mp4", "take29"].map(is_found), [true, true, false]);
     let mut listed: Vec<VideoRecord> = Vec::new();
     for _ in 0..3 {
         let after = listed.last().map(|video| video.position().to_string().parse().expect("a position"));
         listed.extend(meta.view().newest_videos(after, 1_000).expect("readable"));
     }
     assert!(listed.iter().map(|video| video.created_ms).eq((30..2_100).rev()));
+}
+
+#[test]
+fn a_code_is_also_read_from_a_map() {
+    use crate::meta::table::rejection::Reason;
+    let stored = vs_core::codec::encode(&serde_json::json!({"no_node": {"node": 2}}));
+    assert_eq!(vs_core::codec::decode(&stored).ok(), Some(Reason::NoNode { node: NodeId(2) }));
 }
 
 #[test]

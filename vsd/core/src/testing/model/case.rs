@@ -170,7 +170,11 @@ pub(crate) fn during() -> impl Strategy<Value = KillPoint> {
 
 pub(crate) fn step() -> impl Strategy<Value = CaseStep> {
     let seed = any::<u64>;
-    let target = prop_oneof![2 => (0..NAMES).prop_map(FlipTarget::Chunk), 1 => Just(FlipTarget::Footer), 2 => Just(FlipTarget::Anywhere)];
+    let target = prop_oneof![
+        2 => (0..NAMES).prop_map(FlipTarget::Chunk),
+        1 => Just(FlipTarget::Footer),
+        2 => Just(FlipTarget::Anywhere),
+    ];
     let calls = prop_oneof![2 => 0usize..10, 1 => 0usize..60];
     let kill = (during(), calls, prop::option::of(seed()), prop::bool::weighted(0.4));
     let flip = (target, any::<bool>(), seed());
