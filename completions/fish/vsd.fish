@@ -26,42 +26,57 @@ end
 
 complete -c vsd -n "__fish_vsd_needs_command" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_needs_command" -s V -l version -d 'Print version'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "serve" -d 'Run a node'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "dev" -d 'Run a library for trying things out; it is removed when this ends'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "check-config" -d 'Check a configuration and say what is wrong with it'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "fsck" -d 'Check what a stopped node has on its disks'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "inspect" -d 'Look into what a node has on its disks, also while it runs'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "snapshot" -d 'Keep the metadata of a stopped node in a file, and begin anew from such a file'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "recover" -d 'Go on with one node when most of those that decide are gone for good'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "check-config" -d 'Check a configuration file'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "fsck" -d 'Check the disks of a stopped node'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l join -d 'Join the cluster of these nodes instead of beginning a library' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l user -d 'Give the directories to this user, whom the service runs as' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l config -d 'Configuration file' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l role -d 'Roles of this node: metadata, storage, uploader' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l advertise -d 'Address that other nodes use for this one' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l new -d 'Begin a library although another one was in the data directory'
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand init" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l config -d 'Configuration file' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Roles of this node: metadata, storage, uploader' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l data-dir -d 'Where metadata and chunks live' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l listen -d 'The one port, for gRPC and chunks' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l advertise -d 'Where others reach this node' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l advertise -d 'Address that other nodes use for this one' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l zone -d 'Failure domain' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l join -d 'Join the cluster that these nodes belong to, with an empty data directory' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l set -d 'Any other key of the configuration' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l dev-faults -d 'Take faults from labs; the `vsd dev` that started this node answers there' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l bootstrap -d 'Begin a new cluster in an empty data directory'
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l insecure -d 'Listen off loopback although nothing is encrypted'
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l join -d 'Join the cluster of these nodes with an empty data directory' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l dev-faults -d 'Accept faults from labs; the address of the `vsd dev` that started this node' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l bootstrap -d 'Begin a library in an empty data directory, as `vsd init` does'
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l new -d 'Begin it although another library was in that directory'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand dev" -l nodes -d 'Nodes to run, on ports that follow one another' -r
-complete -c vsd -n "__fish_vsd_using_subcommand dev" -l dir -d 'Where to keep the library; a folder for temporary files otherwise' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand dev" -l nodes -d 'Nodes to run, on consecutive ports' -r
+complete -c vsd -n "__fish_vsd_using_subcommand dev" -l dir -d 'Where the data is; a temporary folder by default' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand dev" -l port -d 'Port of the first node' -r
-complete -c vsd -n "__fish_vsd_using_subcommand dev" -l keep -d 'Leave the library there when this ends'
+complete -c vsd -n "__fish_vsd_using_subcommand dev" -l keep -d 'Keep the data on exit'
 complete -c vsd -n "__fish_vsd_using_subcommand dev" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand check-config" -l print-effective -d 'Print every key with the value it has'
+complete -c vsd -n "__fish_vsd_using_subcommand check-config" -l print-effective -d 'Print every key with its value'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l data-dir -d 'Data directory of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l deep -d 'Read every chunk from the disk and check its CRC-32C and SHA-256'
-complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l fix -d 'Mend what can be mended without guessing'
+complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l fix -d 'Fix what can be fixed safely'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -f -a "superblock" -d 'Show what is in a superblock file'
-complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -f -a "chunk" -d 'Show every record of a chunk, and which of them counts'
+complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l data-dir -d 'Data directory of the node' -r -F
@@ -73,11 +88,11 @@ complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcomm
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from help" -f -a "superblock" -d 'Show what is in a superblock file'
-complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from help" -f -a "chunk" -d 'Show every record of a chunk, and which of them counts'
+complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from help" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "save" -d 'Write the metadata of a stopped node into a new file'
-complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "load" -d 'Begin a cluster of one, with what is in a file, in an empty data directory'
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "load" -d 'Create a single-node cluster from a snapshot, in an empty data directory'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "info" -d 'Read a whole file, check it, and say what is in it'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l config -d 'Configuration file of the node' -r -F
@@ -91,25 +106,36 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "save" -d 'Write the metadata of a stopped node into a new file'
-complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "load" -d 'Begin a cluster of one, with what is in a file, in an empty data directory'
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "load" -d 'Create a single-node cluster from a snapshot, in an empty data directory'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "info" -d 'Read a whole file, check it, and say what is in it'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l config -d 'Configuration file' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l role -d 'Roles of this node: metadata, storage, uploader' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l advertise -d 'Address that other nodes use for this one' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l data-dir -d 'Data directory of the node' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand recover" -l force-new-cluster -d 'Make this node a cluster of one with what it has'
-complete -c vsd -n "__fish_vsd_using_subcommand recover" -l dry-run -d 'Say what would be done and what may be lost, and change nothing'
-complete -c vsd -n "__fish_vsd_using_subcommand recover" -s y -l yes -d 'Do it without being asked'
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l force-new-cluster -d 'Turn this node into a single-node cluster, keeping its data'
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l dry-run -d 'Show what would be done and lost, and change nothing'
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -s y -l yes -d 'Do not ask for confirmation'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "serve" -d 'Run a node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "dev" -d 'Run a library for trying things out; it is removed when this ends'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "check-config" -d 'Check a configuration and say what is wrong with it'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "fsck" -d 'Check what a stopped node has on its disks'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "inspect" -d 'Look into what a node has on its disks, also while it runs'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "snapshot" -d 'Keep the metadata of a stopped node in a file, and begin anew from such a file'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "recover" -d 'Go on with one node when most of those that decide are gone for good'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from serve dev check-config fsck inspect snapshot recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "serve" -d 'Run a node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "check-config" -d 'Check a configuration file'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "fsck" -d 'Check the disks of a stopped node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "superblock" -d 'Show what is in a superblock file'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "chunk" -d 'Show every record of a chunk, and which of them counts'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "save" -d 'Write the metadata of a stopped node into a new file'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "load" -d 'Begin a cluster of one, with what is in a file, in an empty data directory'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "load" -d 'Create a single-node cluster from a snapshot, in an empty data directory'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "info" -d 'Read a whole file, check it, and say what is in it'

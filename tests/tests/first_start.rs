@@ -111,8 +111,10 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
     node.stop(Signal::SIGTERM);
     assert_none();
     // the only voter needs no recovery, which shows once its databases are open
-for (command, code) in [("snapshot save saved", 0), ("recover --force-new-cluster --yes", 6), ("fsck --deep --fix", 0)] {
-assert_eq!(tools.shell(&format!("vsd {command} --data-dir ../library")).code, code);
+    for (command, code) in
+        [("snapshot save saved", 0), ("recover --force-new-cluster --yes", 6), ("fsck --deep --fix", 0)]
+    {
+        assert_eq!(tools.shell(&format!("vsd {command} --data-dir ../library")).code, code);
         assert_none();
     }
 }

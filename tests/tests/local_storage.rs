@@ -134,7 +134,7 @@ fn a_small_disk_that_is_full_is_compacted() {
     // a delete frees one of the two blocks of such a chunk, and its tombstone takes one
     let (before, after) = fill_and_compact(&node, &mount, assets, 1_500, u32::MAX);
     // 3 MiB are live, and the superblock that is written to keeps up to 4 MiB of garbage
-assert!(before > 11 << 20 && after < 9 << 20, "{before} bytes were used, and {after} are");
+    assert!(before > 11 << 20 && after < 9 << 20, "{before} bytes were used, and {after} are");
 }
 
 #[test]

@@ -235,8 +235,9 @@ fn long_functions(text: &str) -> Vec<String> {
         let end = format!("{}}}", &line[..line.len() - code.len()]);
         let length = lines[at..].iter().position(|line| *line == end).map_or(1, |length| length + 1);
         // A declaration, or a function on one line, has no end of its own before another one's.
-        let has_body = lines[at..].iter().find(|line| line.ends_with([';', '{', '}'])).is_some_and(|line| line.ends_with('{'));
-if length > FUNCTION_LINES_MAX && has_body {
+        let has_body =
+            lines[at..].iter().find(|line| line.ends_with([';', '{', '}'])).is_some_and(|line| line.ends_with('{'));
+        if length > FUNCTION_LINES_MAX && has_body {
             found.push(format!("{}: {length} lines: {code}", at + 1));
         }
     }

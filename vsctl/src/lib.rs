@@ -32,7 +32,7 @@ use crate::{
 /// Most of the time this program waits, so a few threads are enough.
 const WORKER_THREADS: usize = 2;
 /// How long a command that has ended may take to learn the id of its cluster.
-const PIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
+const PIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Runs the command line of this process.
 #[must_use]

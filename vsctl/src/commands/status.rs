@@ -158,7 +158,8 @@ mod tests {
             }),
             videos_by_status: [("ready".to_owned(), 3), ("trashed".to_owned(), 1)].into(),
             logical_bytes: 3 << 30,
-            physical_bytes: 9 << 30, space: Some(v1::LibrarySpace { uploaded_bytes: 1 << 30, original_bytes: 1 << 30, ..Default::default() }),
+            physical_bytes: 9 << 30,
+            space: Some(v1::LibrarySpace { uploaded_bytes: 1 << 30, original_bytes: 1 << 30, ..Default::default() }),
             notes: vec!["replicas: 3 wanted, 1 node".to_owned()],
             ..Default::default()
         };

@@ -431,7 +431,7 @@ mod tests {
             targets: targets.clone(),
             targets_leader: false,
             duration: Duration::from_secs(5),
-            severity: severity,
+            severity,
         };
         let addrs: Vec<_> = (0..5).map(|at| at.to_string()).collect();
         let lines = |at| faults(&fault, &targets, &addrs, at).lines.into_iter();

@@ -160,7 +160,10 @@ async fn contexts_persist_and_config_view_shows_origins() {
     assert_eq!(run(&["ls"]).await.exit, Some(0));
     let contexts = run(&["context", "ls", "--json"]).await.json();
     let cluster = "5b7d8f3c-0000-4000-8000-000000000000";
-assert_eq!(contexts["items"], json!([{ "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster }]));
+    assert_eq!(
+        contexts["items"],
+        json!([{ "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster }])
+    );
     let mut viewed = vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
     viewed.env("VSCTL_STALE", "1");
     let items = run_command(viewed).await.json()["items"].clone();

@@ -50,7 +50,7 @@ const PARTS: [(&str, Part); 6] = [
     ("get", get::measure),
     ("http", http::measure),
     ("open", open::measure),
-    ("care", maintenance::measure),
+    ("maintenance", maintenance::measure),
 ];
 
 fn main() -> ExitCode {

@@ -34,7 +34,7 @@ const ROUND_TIME_FACTOR: f64 = 2.0;
 const P99_RATIO_MAX: f64 = 1.5;
 
 pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchResult<()> {
-    let dir = root.join("care");
+    let dir = root.join("maintenance");
     let mut config = config();
     config.superblock_bytes_max = SUPERBLOCK_BYTES;
     let chunks = Arc::new(BenchDir::open(&dir, config)?);

@@ -38,7 +38,7 @@ impl Services {
     ) -> Result<v1::CheckChunksResponse, Failure> {
         let keys = keys_of_asset(&request)?;
         let asset = AssetId(request.asset);
-        self.store.observe_index(asset, request.index);
+        self.store.record_sender_index(asset, request.index);
         let is_settled = self.store.wait_for_deletes(asset).await;
         let state = |key: ChunkKey| async move {
             match self.store.known_status(&key) {

@@ -125,7 +125,7 @@ impl Services {
         let walked = tokio::task::spawn_blocking(walk).await;
         let walked = walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
         let (diff, unplaceable) = walked.map_err(internal_error)?;
-        Ok(LayoutPlan { layout, changed, newcomers, diff, unplaceable: unplaceable })
+        Ok(LayoutPlan { layout, changed, newcomers, diff, unplaceable })
     }
 
     /// The nodes of the changed layout, and which of them have not joined yet.

@@ -354,7 +354,7 @@ impl MetaService for Services {
     }
 
     async fn purge_video(&self, request: Request<v1::VideoRef>) -> Result<Response<v1::Video>, Status> {
-        let state = self.meta.read().await.map_err(status)?;
+        let state = self.meta.read().await.map_err(|error| status(error.into()))?;
         check_named_for_purge(&state.view(), &request.get_ref().video).map_err(status)?;
         self.change_by_ref(request, |video| Command::VideoPurge { video }).await
     }

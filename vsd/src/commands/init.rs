@@ -12,10 +12,10 @@ use super::{
 };
 use crate::{
     join::{
-        admission::{Seeds, join_cluster, rejoin_cluster},
         data_dir::{self, DataDir, InitMode},
         first_start::{StartMode, open_data_dir, owner_of_chunks},
         marker::MarkerFile,
+        request::{Seeds, join_cluster, rejoin_cluster},
     },
     system::print,
 };

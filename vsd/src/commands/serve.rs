@@ -35,11 +35,11 @@ use crate::{
     config::{Config, LogFormat, node_spec},
     gc::collector::GarbageCollector,
     join::{
-        admission::{Seeds, join_cluster, rejoin_cluster, source_ip},
         chunk_dirs::{NodeRegistration, open_storage_dirs},
         data_dir::{DataDir, NodeStage},
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
+        request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
     maintenance::{
         service::MaintenanceService,
@@ -48,7 +48,7 @@ use crate::{
     meta::{
         cluster_view::NodeInfoSource,
         handle::Meta,
-        inner::{MetaOptions, OpenMode},
+        meta_node::{MetaOptions, OpenMode},
     },
     repair::{executor::spawn_repairer, service::RepairService},
     storage::{disk::RealDisk, http, reserve::MetaReserve, store::ChunkStore},

@@ -32,7 +32,7 @@ use vsd_core::{
 use crate::{
     meta::handle::Meta,
     storage::{
-        delete_guard::AssetWatch,
+        gc_fence::AssetWatch,
         store::{ChunkStore, GcStats},
     },
 };

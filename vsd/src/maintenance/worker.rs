@@ -95,14 +95,8 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         let state =
             Mutex::new(MaintenanceState::restore(config, saved.map(|saved| saved.checkpoint), damaged, wall_ms()));
         let (name, began) = (format!("maintain-{}", dirs[dir_index].id()), Instant::now());
-        let shared = Arc::new(WorkerShared {
-            dirs,
-            dir_index: dir_index,
-            began,
-            state: state,
-            flags: Mutex::default(),
-            wakeup: Condvar::new(),
-        });
+        let shared =
+            Arc::new(WorkerShared { dirs, dir_index, began, state, flags: Mutex::default(), wakeup: Condvar::new() });
         let of_thread = Arc::clone(&shared);
         let thread = thread::Builder::new().name(name).spawn(move || {
             if let Err(error) = rustix::process::setpriority_process(None, NICE) {

@@ -57,9 +57,9 @@ pub(crate) type NodeInfoSource = Box<dyn Fn() -> v1::NodeInfo + Send + Sync>;
 
 /// Clones share it.
 #[derive(Clone)]
-pub(crate) struct ClusterMonitor(Arc<Inner>);
+pub(crate) struct ClusterMonitor(Arc<MetaNode>);
 
-struct Inner {
+struct MetaNode {
     leadership: Leadership,
     pub(crate) peers: Peers,
     pub(crate) state: StateStore,
@@ -75,7 +75,7 @@ struct Inner {
 
 impl ClusterMonitor {
     pub(crate) fn new(leadership: Leadership, peers: Peers, state: StateStore, layouts: LayoutCache) -> Self {
-        Self(Arc::new(Inner {
+        Self(Arc::new(MetaNode {
             leadership,
             peers,
             state,

@@ -30,8 +30,8 @@ use vsd_core::{
 
 use super::{
     cluster_view::{self, NodeInfoSource},
-    inner::{Inner, MetaOptions, start_raft},
     leader_tasks,
+    meta_node::{MetaNode, MetaOptions, start_raft},
     peer_service::PeerAcceptor,
 };
 use crate::{
@@ -55,7 +55,7 @@ pub(crate) struct StaleRead {
 /// The metadata of this node. Clones share it.
 #[derive(Clone)]
 pub(crate) struct Meta {
-    pub(crate) inner: Arc<Inner>,
+    pub(crate) inner: Arc<MetaNode>,
     threads: Arc<RaftRuntime>,
 }
 

@@ -9,13 +9,13 @@
 //! - Raft has threads of its own, so that bulk data never delays a heartbeat. Every method may be called from any runtime.
 //! - The only time that reaches the state is what the proposer wrote into the entry.
 
+pub(crate) mod admission;
 pub(crate) mod cluster_view;
+pub(crate) mod digests;
 pub(crate) mod handle;
-pub(crate) mod inner;
-pub(crate) mod join;
 pub(crate) mod leader_tasks;
+pub(crate) mod meta_node;
 pub(crate) mod peer_service;
-pub(crate) mod replicas;
 #[cfg(test)]
 pub(crate) mod tests;
 

@@ -21,7 +21,7 @@ use vs_wire::{
 };
 use vsd_core::meta::table::LeaderTerm;
 
-use super::inner::Inner;
+use super::meta_node::MetaNode;
 use crate::raft::{
     leadership::CurrentLeader,
     network::SnapshotPiece,
@@ -40,7 +40,7 @@ const KEEPALIVE: Duration = Duration::from_secs(5);
 /// Serves connections of other nodes on the threads of Raft.
 #[derive(Clone)]
 pub(crate) struct PeerAcceptor {
-    inner: Arc<Inner>,
+    inner: Arc<MetaNode>,
     threads: Handle,
 }
 
@@ -51,7 +51,7 @@ impl std::fmt::Debug for PeerAcceptor {
 }
 
 impl PeerAcceptor {
-    pub(crate) fn new(inner: Arc<Inner>, threads: Handle) -> Self {
+    pub(crate) fn new(inner: Arc<MetaNode>, threads: Handle) -> Self {
         Self { inner, threads }
     }
 
@@ -87,7 +87,7 @@ impl PeerAcceptor {
     }
 }
 
-struct PeerService(Arc<Inner>);
+struct PeerService(Arc<MetaNode>);
 
 fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v1::Kept> {
     Response::new(v1::Kept { kept: codec::encode(answer).into(), ..v1::Kept::default() })

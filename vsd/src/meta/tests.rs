@@ -21,7 +21,7 @@ use vsd_core::meta::{
 
 use super::{
     handle::Meta,
-    inner::{MetaOptions, OpenMode},
+    meta_node::{MetaOptions, OpenMode},
 };
 use crate::raft::{database::OpenError, leadership};
 

@@ -6,7 +6,7 @@
 //!   without a call on the disk.
 //! - When its writer ends, also by a panic, it takes no more writes; reads continue.
 //! - A replica is deleted only if the decision still holds when the writer begins the delete, and others can wait for the
-//!   delete ([`super::delete_guard`]). The index of a PUT is recorded before the PUT is queued: if it is queued before the
+//!   delete ([`super::gc_fence`]). The index of a PUT is recorded before the PUT is queued: if it is queued before the
 //!   delete, a newer index voids the decision; if behind it, the chunk is written again.
 
 use std::{
@@ -485,7 +485,7 @@ impl<D: Disk> Writer<D> {
                     self.counters.groups.fetch_add(1, Relaxed);
                     self.counters.grouped.fetch_add(ops.len() as u64, Relaxed);
                     let call = self.calls.begin();
-                    let outcomes = engine.write_group(&ops);
+                    let outcomes = engine.write_batch(&ops);
                     drop(call);
                     for (answer, outcome) in answers.into_iter().zip(outcomes) {
                         // a caller that has gone needs no answer
@@ -538,7 +538,7 @@ impl<D: Disk> Writer<D> {
             .map(|(delete, _)| WriteOp::Delete(delete.key))
             .collect();
         let call = self.calls.begin();
-        let mut outcomes = engine.write_group(&ops).into_iter();
+        let mut outcomes = engine.write_batch(&ops).into_iter();
         drop(call);
         drop(in_flight);
         let deleted =

@@ -43,7 +43,9 @@ impl RealDisk {
 impl Disk for RealDisk {
     type File = File;
 
-fn keeps_punched_space(&self) -> bool { self.0.keeps_punched_space() }
+    fn keeps_punched_space(&self) -> bool {
+        self.0.keeps_punched_space()
+    }
 
     fn list(&self) -> io::Result<Vec<String>> {
         self.0.list()

@@ -109,7 +109,7 @@ async fn put_chunk(
         },
     )?;
     if let Some(index) = index {
-        api.store.observe_index(asset, index);
+        api.store.record_sender_index(asset, index);
     }
     match api.store.put(asset, chunk).await {
         Ok(WriteOutcome::Created) => Ok(StatusCode::CREATED.into_response()),

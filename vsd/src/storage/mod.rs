@@ -7,11 +7,11 @@
 //! - No request deletes anything (SEC-1). Only the node's own garbage collection does, and never a replica that a sender
 //!   with newer metadata may count on.
 
-pub(crate) mod delete_guard;
 pub(crate) mod directory;
 pub(crate) mod disk;
 pub(crate) mod disk_health;
 mod file_system;
+pub(crate) mod gc_fence;
 pub(crate) mod http;
 pub(crate) mod identity;
 pub(crate) mod metrics;

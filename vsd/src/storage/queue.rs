@@ -8,11 +8,11 @@ use std::{
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_core::limit::CHUNK_BYTES_MAX;
 use vsd_core::{
-    gc::guard::DeleteDecision,
-    storage::{ChunkKey, Compaction, Disk, GROUP_BYTES_MAX, RetireError, WriteError, WriteOp, WriteOutcome},
+    gc::fence::DeleteDecision,
+    storage::{BATCH_BYTES_MAX, ChunkKey, Compaction, Disk, RetireError, WriteError, WriteOp, WriteOutcome},
 };
 
-use super::delete_guard::SharedGcFence;
+use super::gc_fence::SharedGcFence;
 
 /// Requests that wait for the writer. Their senders bound the bytes.
 const QUEUE_MAX: usize = 1024;
@@ -169,7 +169,7 @@ impl<D: Disk> QueueState<D> {
     fn group(&mut self, first: WriteOp, answer: ReplySender) -> WriterJob<D> {
         let mut bytes = first.payload_bytes();
         let (mut ops, mut answers) = (vec![first], vec![answer]);
-        while bytes + CHUNK_BYTES_MAX <= GROUP_BYTES_MAX
+        while bytes + CHUNK_BYTES_MAX <= BATCH_BYTES_MAX
             && let Some((WriteRequest::Write(..), _)) = self.requests.front()
         {
             let Some((WriteRequest::Write(op, answer), _)) = self.requests.pop_front() else { break };

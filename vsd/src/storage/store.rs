@@ -36,9 +36,9 @@ use vsd_core::storage::{
 };
 
 use super::{
-    delete_guard::{AssetWatch, SharedGcFence},
     directory::{Directory, ReadPermit},
     disk::RealDisk,
+    gc_fence::{AssetWatch, SharedGcFence},
     queue::{DeleteOutcome, UnneededChunk},
 };
 
@@ -173,8 +173,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// Records that a node with the state at this index stores or checks chunks of the asset. To be called before the PUT
     /// is queued; before a check, [`Self::wait_for_deletes`] follows.
-    pub(crate) fn observe_index(&self, asset: AssetId, index: u64) {
-        self.gc_fence.observe_index(asset, index);
+    pub(crate) fn record_sender_index(&self, asset: AssetId, index: u64) {
+        self.gc_fence.record_sender_index(asset, index);
     }
 
     /// Waits for the deletes of the asset that are in flight now; false when a disk takes too long.

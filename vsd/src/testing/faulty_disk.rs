@@ -214,7 +214,7 @@ mod tests {
         let faults = Arc::new(SetFault::default());
         let disk = FaultDisk::new(LocalDir::new(scratch.path(), None), faults.clone());
         let (mut engine, _) = Engine::open(disk, EngineConfig::new(DirId(1), [1; 32])).expect("opens");
-        let write = |engine: &mut Engine<_>, op| engine.write_group(&[op]).remove(0);
+        let write = |engine: &mut Engine<_>, op| engine.write_batch(&[op]).remove(0);
         let (first, put) = chunk(1);
         assert_eq!(write(&mut engine, put).ok(), Some(WriteOutcome::Created));
 

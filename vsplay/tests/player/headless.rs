@@ -191,7 +191,7 @@ fn errors_have_documented_exit_codes() {
         (&["--headless", "-Q", "v7", VIDEO_ID], 5, "v0"),
         (&["--headless", "--audio", "deu", VIDEO_ID], 5, "eng"),
         (&["--headless", "--subs", "eng", VIDEO_ID], 5, "no subtitle track"),
-        (&[VIDEO_ID], 2, &format!("vsplay --endpoint {} --headless 8f3c", fake.addr())),
+        (&[VIDEO_ID], 2, &format!("vsplay --endpoint {} --headless 8f3c", fake.meta_addr)),
         (&["--headless", "--video", "sixel", VIDEO_ID], 13, "VS-E1301"),
         (&["--headless", "--no-clock", "-O", "/nonexistent/x", VIDEO_ID], 1, "/nonexistent/x"),
         (&["--headless", "--no-clock", "-O", "/dev/full", VIDEO_ID], 11, "/dev/full"),

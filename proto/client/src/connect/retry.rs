@@ -234,7 +234,7 @@ mod tests {
         for &code in ErrorCode::ALL {
             let next = retry().on_failure("a", CallError::Answered(code), None, 0.5);
             let is_retried = CallError::Answered(code).is_transient() || code == ErrorCode::OtherCluster;
-assert_eq!(next == RetryAction::GiveUp, !is_retried, "{code}");
+            assert_eq!(next == RetryAction::GiveUp, !is_retried, "{code}");
         }
         assert_eq!(
             retry().on_failure("a", CallError::Answered(ErrorCode::WrongOffset), None, 0.5),

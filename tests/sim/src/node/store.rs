@@ -20,7 +20,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    gc::guard::{DeleteDecision, GcFence},
+    gc::fence::{DeleteDecision, GcFence},
     maintenance::MaintenanceState,
     storage::{
         ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, Engine, EngineReader, Put, ReadOnlyReason, RetireError,
@@ -159,7 +159,7 @@ impl Dir {
             return false;
         }
         disk.with_faults(|faults| faults.killed_after = Some(calls));
-        lock(&self.engine).write_group(&ops).iter().any(Result::is_err)
+        lock(&self.engine).write_batch(&ops).iter().any(Result::is_err)
     }
 }
 
@@ -201,7 +201,7 @@ impl Store {
             let arrived = dir.arrived.get();
             let next = lock(&dir.asked).pop_front();
             match next {
-                Some(Ask::Write(op, answer)) => self.write_group(&dir, op, answer).await,
+                Some(Ask::Write(op, answer)) => self.write_batch(&dir, op, answer).await,
                 Some(Ask::Drop { key, decided_at, answer }) => self.drop_group(&dir, key, decided_at, answer).await,
                 Some(Ask::Retire(emptied, answer)) => {
                     self.take_half(dir.drive, WRITE_MAX).await;
@@ -218,7 +218,7 @@ impl Store {
     }
 
     /// The first change and all that are queued behind it share an fsync.
-    async fn write_group(&self, dir: &Dir, op: WriteOp, answer: Answer<WriteOutcome>) {
+    async fn write_batch(&self, dir: &Dir, op: WriteOp, answer: Answer<WriteOutcome>) {
         let (mut ops, mut answers) = (vec![op], vec![answer]);
         {
             let mut asked = lock(&dir.asked);
@@ -231,7 +231,7 @@ impl Store {
         lock(&dir.under_way).clone_from(&ops);
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
-        let outcomes = lock(&dir.engine).write_group(&ops);
+        let outcomes = lock(&dir.engine).write_batch(&ops);
         ops.iter().zip(&outcomes).for_each(|(op, outcome)| self.wrote(dir, op, outcome));
         self.take(dir.drive, WRITE_MAX, 1).await;
         for (answer, outcome) in answers.into_iter().zip(outcomes) {
@@ -259,7 +259,7 @@ impl Store {
         lock(&dir.under_way).clone_from(&ops);
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
-        let mut outcomes = lock(&dir.engine).write_group(&ops).into_iter();
+        let mut outcomes = lock(&dir.engine).write_batch(&ops).into_iter();
         let to_outcome =
             |outcome| if outcome == WriteOutcome::Absent { DeleteOutcome::Absent } else { DeleteOutcome::Dropped };
         let made = |holds| {

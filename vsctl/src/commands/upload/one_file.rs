@@ -308,6 +308,7 @@ mod tests {
         };
         let failure = session_failure(&session);
         UploadOutcome {
+            record: None,
             path: "bunny.mp4".to_owned(),
             session: Some(session),
             bytes: 724_775_731,

@@ -192,7 +192,7 @@ impl Uploader<'_> {
         }
         self.save_resume_record(&session.node_addr);
         let answering = self.client.clone();
-let unreachable = self.connect_to_upload_host(&session).await.err();
+        let unreachable = self.connect_to_upload_host(&session).await.err();
         match (self.send(session.durable_offset).await, unreachable) {
             // this node is not the one that has the bytes
             (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => {
@@ -201,12 +201,14 @@ let unreachable = self.connect_to_upload_host(&session).await.err();
                 Err(if self.sending_time > RECORD_INTERVAL { Failure { what, ..unreachable } } else { unreachable })
             }
             // a frozen node, or a proxy in front of a dead one, accepts connections
-(Err(failure), None) if failure.code == ErrorCode::Unreachable && answering.addr() != self.client.addr() => {
-self.client = answering;
-self.leave_lost_host(&session).await;
-Err(failure)
-}
-(result, _) => result,
+            (Err(failure), None)
+                if failure.code == ErrorCode::Unreachable && answering.addr() != self.client.addr() =>
+            {
+                self.client = answering;
+                self.leave_lost_host(&session).await;
+                Err(failure)
+            }
+            (result, _) => result,
         }
     }
 

@@ -24,9 +24,9 @@ use vs_core::{
 use super::view::{ClusterView, FullNodeReport};
 use crate::meta::{
     command::Command,
+    kv::TableError,
     layout_cache::LayoutCache,
     table::{clock::LeaderTerm, rejection::Rejection, response::Response},
-    tables::TableError,
     view::View,
 };
 

@@ -34,7 +34,7 @@ use vs_core::{
 };
 
 use super::io::{MetaState, NodeHost, PutError, RepairEvent};
-use crate::meta::{incarnation::global_log_index, tables::TableError};
+use crate::meta::{incarnation::global_log_index, kv::TableError};
 
 /// How often the cluster view is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);

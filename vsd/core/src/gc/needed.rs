@@ -20,8 +20,8 @@ use vs_core::{
 
 use crate::meta::{
     incarnation::global_log_index,
+    kv::TableError,
     table::assets::{AssetIdState, AssetRecord, AssetState, IngestStatus},
-    tables::TableError,
     view::View,
 };
 

@@ -23,6 +23,7 @@ use super::weights::{self, ClusterDisks, IdleTracker};
 use crate::{
     cluster::view::{DiskUsage, FullNodeReport},
     meta::{
+        kv::TableError,
         layout_cache::LayoutCache,
         table::{
             assets::AssetState,
@@ -30,7 +31,6 @@ use crate::{
             nodes::{NodeRecord, Role},
             settings::SettingName,
         },
-        tables::TableError,
         view::View,
     },
 };

@@ -6,7 +6,6 @@
 use vs_core::codec;
 
 use super::{
-    family::TableDef,
     table::{
         clients::Clients,
         events::{EventKind, Events},
@@ -15,6 +14,7 @@ use super::{
         response::Response,
         uploads::{UploadEnd, UploadPhase, Uploads},
     },
+    table_def::TableDef,
 };
 
 /// A stored value without its wording; none if it has none, or cannot be decoded.

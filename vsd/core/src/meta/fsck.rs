@@ -8,7 +8,7 @@ use vs_core::{
 };
 
 use super::{
-    family::{TableDef, check, damaged_error},
+    kv::{KvPair, KvStore, TableError},
     table::{
         aging::ExpiryQueue,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
@@ -27,7 +27,7 @@ use super::{
         uploads::Uploads,
         videos::{ByAge, ByAsset, ByFileName, ByTitle, Videos},
     },
-    tables::{KvPair, KvStore, TableError},
+    table_def::{TableDef, check, damaged_error},
     view::View,
 };
 
@@ -51,16 +51,17 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 24] = [
+const TABLES: [(u8, CheckRecord); 25] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
     table_check::<EndedIncarnations>(),
     table_check::<Upgrade>(),
     table_check::<Videos>(),
-    
     table_check::<ByTitle>(),
-    table_check::<ByAsset>(),table_check::<ByAge>(), table_check::<ByFileName>(),
+    table_check::<ByAsset>(),
+    table_check::<ByAge>(),
+    table_check::<ByFileName>(),
     table_check::<Assets>(),
     (Parts::TAG, check_part),
     table_check::<MisplacedRows>(),
@@ -171,7 +172,7 @@ fn load_part(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::meta::tables::MemKvStore;
+    use crate::meta::kv::MemKvStore;
 
     #[test]
     fn table_tags_are_unique_and_sorted() {

@@ -8,13 +8,13 @@
 use vs_core::id::INCARNATION_BIT;
 
 use super::{
+    kv::{TableError, Txn},
     table::{
         cluster::{Cluster, EndedIncarnations},
         counters::{self, Counter},
         events::{self, EventKind},
         layouts,
     },
-    tables::{TableError, Txn},
     view::View,
 };
 

@@ -8,7 +8,7 @@ use std::{
 
 use vs_core::{id::Epoch, layout::Layout};
 
-use super::{tables::TableError, view::View};
+use super::{kv::TableError, view::View};
 
 /// Most layouts that are cached one by one. Usually a handful is in use; one of 4,096 slots takes 200 KiB.
 const LAYOUTS_MAX: usize = 32;

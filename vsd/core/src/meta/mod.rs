@@ -52,12 +52,12 @@
 pub mod apply;
 pub(crate) mod command;
 pub(crate) mod compare;
-pub(crate) mod family;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
+pub(crate) mod kv;
 pub(crate) mod layout_cache;
 pub mod table;
-pub(crate) mod tables;
+pub(crate) mod table_def;
 #[cfg(test)]
 pub(crate) mod test;
 pub(crate) mod view;
@@ -66,6 +66,6 @@ pub use command::{Command, CommandEntry, JobAction, UploadBegin};
 pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
+pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
-pub use tables::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use view::{SettingValue, VideoMatch, View};

@@ -12,7 +12,7 @@ use vs_core::{
 };
 
 use super::{
-    family::{self, TableDef, key, load, page},
+    kv::{KvStore, TableError},
     table::{
         assets::{AssetIdState, AssetRecord, AssetState, Assets, Dedup, dedup_key},
         clients::{ClientId, ClientRecord, Clients},
@@ -30,7 +30,7 @@ use super::{
         uploads::{TrackOptions, UploadRecord, Uploads},
         videos::{self, ByFileName, ByTitle, ListPosition, VideoRecord, Videos},
     },
-    tables::{KvStore, TableError},
+    table_def::{self, TableDef, key, load, page},
 };
 
 /// Most candidates named when an id or title is ambiguous.
@@ -137,7 +137,7 @@ impl<'a> View<'a> {
 
     fn videos_with_prefix(&self, text: &str, digits_min: usize) -> Read<Vec<VideoRecord>> {
         let Some((from, to)) = prefix_range(text, digits_min) else { return Ok(Vec::new()) };
-        let found = family::range::<Videos>(self.tables, &from, &to, CANDIDATES_MAX + 1)?;
+        let found = table_def::range::<Videos>(self.tables, &from, &to, CANDIDATES_MAX + 1)?;
         Ok(found.into_iter().map(|(_, video)| video).collect())
     }
 

@@ -20,12 +20,12 @@ use crate::{
     },
     meta::{
         incarnation::global_log_index,
+        kv::TableError,
         table::{
             clock::LeaderTerm,
             jobs::{JobRecord, JobState},
             settings::SettingName,
         },
-        tables::TableError,
         view::View,
     },
 };

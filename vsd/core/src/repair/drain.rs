@@ -27,8 +27,8 @@ use crate::{
     layout::next_layout,
     meta::{
         command::Command,
+        kv::TableError,
         table::jobs::{JobKind, JobNote, JobRecord, JobState},
-        tables::TableError,
         view::View,
     },
 };

@@ -65,9 +65,13 @@ impl<S: NodeHost> Repairer<S> {
                 None => {
                     let term = self.host.leader_term().ok_or_else(not_leader)?;
                     // the state learns of a new term by its first tick
-vec![Command::Tick { term, elapsed_ms: 0 }, Command::JobPut { job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
-                        term,
-                    }]
+                    vec![
+                        Command::Tick { term, elapsed_ms: 0 },
+                        Command::JobPut {
+                            job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
+                            term,
+                        },
+                    ]
                 }
             },
             OperatorAction::Start(about) | OperatorAction::Resume(about) => {

@@ -44,12 +44,12 @@ use crate::{
     },
     meta::{
         command::Command,
+        kv::TableError,
         table::{
             assets::{AssetRecord, PendingVersion},
             jobs::{JobKind, JobRecord, JobState},
             response::Response,
         },
-        tables::TableError,
     },
     repair::term_state::new_job,
     upload::manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},

@@ -17,13 +17,13 @@ use crate::{
     cluster::io::{MetaState, NodeHost, Unavailable},
     meta::{
         command::Command,
+        kv::TableError,
         table::{
             assets::{AssetRecord, PendingVersion},
             clock::ClusterTime,
             jobs::{JobKind, JobNote, JobRecord, JobState},
             settings::SettingName,
         },
-        tables::TableError,
         view::View,
     },
 };

@@ -10,8 +10,8 @@ use std::fmt;
 use vs_core::{id::AssetId, layout::Scheme, limit::PAGE_ITEMS_MAX};
 
 use crate::meta::{
+    kv::TableError,
     table::{assets::AssetRecord, clock::ClusterTime, settings::SettingName, uploads::Redundancy},
-    tables::TableError,
     view::View,
 };
 

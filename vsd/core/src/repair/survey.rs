@@ -22,8 +22,8 @@ use super::{
 use crate::{
     cluster::io::{MetaState, NodeHost},
     meta::{
+        kv::TableError,
         table::assets::{AssetRecord, AssetState},
-        tables::TableError,
         view::View,
     },
 };

@@ -43,7 +43,7 @@ pub struct Compaction<D: Disk> {
 
 #[derive(Debug, Default)]
 pub struct MoveBatch {
-    /// For [`Engine::write_group`](super::engine::Engine::write_group).
+    /// For [`Engine::write_batch`](super::engine::Engine::write_batch).
     pub moves: Vec<WriteOp>,
     pub read_bytes: u64,
     /// Live chunks that are unreadable. The superblock stays until they are repaired.

@@ -14,6 +14,7 @@ use std::{
 };
 
 use super::{
+    active_superblock::{ActiveSuperblock, PendingRecord, SpareSuperblock, create_spare},
     chunk::ChunkKey,
     compact::Compaction,
     disk::{Disk, EngineConfig},
@@ -23,12 +24,11 @@ use super::{
     op::{Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full},
     reader::{EngineReader, EngineShared},
     recovery::{self, OpenError, RecoveredState, RecoveryReport},
-    tail::{ActiveSuperblock, PendingRecord, SpareSuperblock, create_spare},
 };
 use crate::mutants::injected;
 
 /// Maximum payload bytes per fsync. More would take over 100 ms.
-pub const GROUP_BYTES_MAX: usize = 16 << 20;
+pub const BATCH_BYTES_MAX: usize = 16 << 20;
 
 /// Why a compacted superblock still exists.
 #[derive(Debug, thiserror::Error)]
@@ -103,7 +103,7 @@ impl<D: Disk> Engine<D> {
     /// Writes changes with one fsync, or one for each file that they are in. Results are in the order of `ops`.
     ///
     /// Equal changes are written once. Different changes of a chunk are written in order.
-    pub fn write_group(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
+    pub fn write_batch(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
         let mut results = Vec::with_capacity(ops.len());
         let mut rest = ops;
         while !rest.is_empty() {
@@ -123,7 +123,7 @@ impl<D: Disk> Engine<D> {
     /// Seals the current superblock, so that the next open does not scan it.
     pub fn close(mut self) {
         if self.shared.read_only_reason().is_none() {
-            self.seal_tail();
+            self.seal_active();
             self.seal_pending();
         }
     }
@@ -168,13 +168,13 @@ impl<D: Disk> Engine<D> {
         let names = self.shared.disk.list().ok()?;
         self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
         if self.check_writable().is_ok() && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number) {
-            self.seal_tail();
+            self.seal_active();
         }
         let (reader, held) = (self.reader(), self.shared.state().files.entry(number)?.clone());
         let is_saved = Compaction::of(&reader, &held).is_some_and(|mut compaction| {
             while compaction.bytes_left() > 0 {
-                let batch = compaction.next(&reader, GROUP_BYTES_MAX as u64);
-                if self.write_group(&batch.moves).iter().any(Result::is_err) {
+                let batch = compaction.next(&reader, BATCH_BYTES_MAX as u64);
+                if self.write_batch(&batch.moves).iter().any(Result::is_err) {
                     return false;
                 }
             }
@@ -368,7 +368,7 @@ impl<D: Disk> Engine<D> {
                 Err(error) if batch.is_empty() => {
                     if !is_full(&error) {
                         // the fault may be local to this file, so the next write uses another
-                        self.seal_tail();
+                        self.seal_active();
                     }
                     return Err(self.failed(error));
                 }
@@ -482,7 +482,7 @@ impl<D: Disk> Engine<D> {
 
     /// Seals the current superblock and continues in the spare, whose header and name are durable.
     fn roll(&mut self) -> Result<(), WriteError> {
-        self.seal_tail();
+        self.seal_active();
         self.ensure_spare()?;
         let spare = self.spare.take().expect("made just now");
         let stats = SuperblockStats { file_bytes: RECORDS_START, ..SuperblockStats::default() };
@@ -502,7 +502,7 @@ impl<D: Disk> Engine<D> {
 
     /// Ends the current superblock. Its records are durable and indexed. If its footer cannot be written, the next open
     /// scans the file.
-    fn seal_tail(&mut self) {
+    fn seal_active(&mut self) {
         let Some(mut tail) = self.active.take() else { return };
         if tail.entries.is_empty() {
             // it holds no records; if it stays, the next open removes it

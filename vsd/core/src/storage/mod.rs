@@ -15,6 +15,7 @@
 //! - A full, read-only or slow directory does not affect the node's other ones, and one valid replica in any of them is
 //!   enough.
 
+pub(crate) mod active_superblock;
 pub(crate) mod chunk;
 pub(crate) mod compact;
 pub mod directories;
@@ -30,7 +31,6 @@ pub(crate) mod pool;
 pub(crate) mod reader;
 pub(crate) mod recovery;
 pub(crate) mod scan;
-pub(crate) mod tail;
 #[cfg(test)]
 mod tests;
 
@@ -38,7 +38,7 @@ pub use chunk::{ChunkKey, InvalidChunk, VerifiedChunk};
 pub use compact::{Compaction, MoveBatch};
 pub use directories::{DirHealth, replica_state};
 pub use disk::{Disk, DiskSpace, EngineConfig};
-pub use engine::{Engine, GROUP_BYTES_MAX, RetireError};
+pub use engine::{BATCH_BYTES_MAX, Engine, RetireError};
 pub use files::SuperblockInfo;
 pub use format::{FORMAT_VERSION, RECORDS_START, SUPERBLOCK_BYTES_MAX};
 pub use fsck::{CheckOptions, CheckReport, SuperblockIssue, check, fix};

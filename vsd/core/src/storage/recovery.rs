@@ -9,6 +9,7 @@ use std::{fmt, io, sync::Arc};
 use vs_core::id::DirId;
 
 use super::{
+    active_superblock::ActiveSuperblock,
     chunk::ChunkKey,
     disk::{Disk, EngineConfig},
     files::{Superblock, SuperblockStats},
@@ -21,7 +22,6 @@ use super::{
     op::{ReadOnlyReason, is_full},
     reader::EngineShared,
     scan::{BadRange, Footer, are_header_copies_sound, file_header, footer, scan as scan_file},
-    tail::ActiveSuperblock,
 };
 use crate::mutants::injected;
 

@@ -335,7 +335,7 @@ fn format_version_1_still_opens() {
 }
 
 fn delete(engine: &mut Engine<SimDisk>, name: u8) -> Result<WriteOutcome, WriteError> {
-    engine.write_group(&[WriteOp::Delete(put(name).key())]).remove(0)
+    engine.write_batch(&[WriteOp::Delete(put(name).key())]).remove(0)
 }
 
 /// Compacts superblocks with at least half garbage until there are none.
@@ -343,7 +343,7 @@ fn compact(engine: &mut Engine<SimDisk>) {
     while let Ok(Some(mut compaction)) = Compaction::plan(&engine.reader(), 50, &BTreeSet::new()) {
         while compaction.bytes_left() > 0 {
             let batch = compaction.next(&engine.reader(), 16 << 10);
-            if engine.write_group(&batch.moves).iter().any(Result::is_err) || !batch.unreadable.is_empty() {
+            if engine.write_batch(&batch.moves).iter().any(Result::is_err) || !batch.unreadable.is_empty() {
                 return;
             }
         }
@@ -404,7 +404,7 @@ fn read_racing_a_compaction_follows_the_move() {
     disk.stall(DiskCall::Read);
     let reading = thread::spawn(move || reader.get(&key));
     disk.wait_for_stalled();
-    assert!(engine.write_group(&moves).iter().all(|moved| matches!(moved, Ok(WriteOutcome::Moved))));
+    assert!(engine.write_batch(&moves).iter().all(|moved| matches!(moved, Ok(WriteOutcome::Moved))));
     assert!(engine.retire(&compaction).is_ok());
     assert_ne!(engine.reader().locate(&key), before);
     disk.resume_calls();

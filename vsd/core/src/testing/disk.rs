@@ -45,7 +45,7 @@ pub fn put(asset: u64, bytes: Bytes) -> Put {
 
 /// Writes all puts in one batch.
 pub fn write<D: Disk>(engine: &mut Engine<D>, puts: &[Put]) -> Vec<Result<WriteOutcome, WriteError>> {
-    engine.write_group(&puts.iter().cloned().map(WriteOp::from).collect::<Vec<_>>())
+    engine.write_batch(&puts.iter().cloned().map(WriteOp::from).collect::<Vec<_>>())
 }
 
 /// Clones share the disk, so that it outlives its engine.

@@ -161,8 +161,8 @@ fn written(number: u32, seal: bool) -> Vec<u8> {
     let (mut engine, _) = Engine::open(disk.clone(), config()).expect("a sound disk");
     let puts: Vec<WriteOp> = chunks(number).into_iter().map(|(asset, bytes)| put(asset, bytes).into()).collect();
     let gone = puts[1].key();
-    let mut answers = engine.write_group(&puts);
-    answers.extend(engine.write_group(&[WriteOp::Delete(gone)]));
+    let mut answers = engine.write_batch(&puts);
+    answers.extend(engine.write_batch(&[WriteOp::Delete(gone)]));
     assert!(answers.iter().all(Result::is_ok), "{answers:?}");
     if seal {
         engine.close();
@@ -322,7 +322,7 @@ fn survives_open(bytes: &[u8]) -> bool {
         assert!(got == Some(bytes).filter(|_| nth != 1), "the neighbour's {nth}: {:?}", recovery.findings);
     }
     let fresh = put(1 << 40, Bytes::from_static(b"stored later"));
-    let answers = engine.write_group(&[fresh.clone().into()]);
+    let answers = engine.write_batch(&[fresh.clone().into()]);
     assert!(matches!(answers[..], [Ok(WriteOutcome::Created)]), "{answers:?}");
     let before = served(&engine.reader());
     assert!(before.contains_key(&fresh.key()));

@@ -24,6 +24,7 @@ use crate::{
     },
     meta::{
         command::Command,
+        kv::MemKvStore,
         layout_cache::LayoutCache,
         table::{
             assets::{AssetRecord, SourceInfo},
@@ -32,7 +33,6 @@ use crate::{
             response::Response,
             uploads::Redundancy,
         },
-        tables::MemKvStore,
         test::{TestMeta, begin, code, commit, part_of, put, track_of, upload_id, video_id},
         view::View,
     },
@@ -184,7 +184,7 @@ impl MetaState for TestState {
         View::new(&self.0)
     }
 
-    fn applied_index(&self) -> Result<u64, crate::meta::tables::TableError> {
+    fn applied_index(&self) -> Result<u64, crate::meta::kv::TableError> {
         Ok(0)
     }
 }

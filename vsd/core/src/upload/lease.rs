@@ -19,12 +19,12 @@ use crate::{
     cluster::io::{MetaState, NodeHost},
     meta::{
         command::Command,
+        kv::TableError,
         table::{
             clock::ClusterTime,
             settings::SettingName,
             uploads::{UploadPhase, UploadRecord},
         },
-        tables::TableError,
         view::View,
     },
 };

@@ -45,13 +45,13 @@ use crate::{
     cluster::io::{MetaState, NodeHost, Unavailable},
     meta::{
         command::Command,
+        kv::TableError,
         table::{
             assets::SourceInfo,
             response::Response,
             settings::SettingName,
             uploads::{UploadPhase, UploadRecord},
         },
-        tables::TableError,
     },
 };
 

@@ -97,7 +97,7 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     });
     let knows_faults = faults.is_some();
     let faults = faults.unwrap_or_default();
-    let mut fsck = Fsck { args, report, checked: Vec::new(), knows_faults: knows_faults };
+    let mut fsck = Fsck { args, report, checked: Vec::new(), knows_faults };
     for dir in &found.dirs {
         fsck.check_dir(dir, faults.get(&dir.key).map(String::as_str));
     }

@@ -20,7 +20,7 @@ use crate::{
     join::data_dir::{DataDir, InitMode},
     meta::{
         handle::Meta,
-        inner::{MetaOptions, OpenMode},
+        meta_node::{MetaOptions, OpenMode},
     },
     storage::identity::DirOwner,
 };
@@ -42,7 +42,7 @@ async fn after_a_failed_sync(root: &Path) {
     let config = storage::EngineConfig::new(DirId(1), [3; 32]);
     let (mut engine, _) = Engine::open(RealDisk::new(&held.path, None), config).expect("opens");
     for name in 1..=3 {
-        assert!(engine.write_group(&[WriteOp::Put(chunk(name))])[0].is_ok());
+        assert!(engine.write_batch(&[WriteOp::Put(chunk(name))])[0].is_ok());
     }
     drop(engine);
 

@@ -17,7 +17,7 @@ use super::dirs::{
     ASSET, NEVER_SLOW, SLOW_AFTER, bytes, chunks, dir_of, key, name, put, put_all, put_in_both, store, two_disks,
 };
 use crate::storage::{
-    delete_guard::AssetWatch,
+    gc_fence::AssetWatch,
     store::{ChunkStore, GcStats},
 };
 
@@ -58,12 +58,12 @@ async fn a_gc_decision_is_outdated_once_a_newer_index_was_observed() {
     put_all(&store, 0..2).await;
     assert!(has_counts(0, 1, 0)(delete_one(&store, 0).await), "the asset is not watched");
     let watching = watch(&store);
-    store.observe_index(ASSET, DECIDED);
+    store.record_sender_index(ASSET, DECIDED);
     let gone = delete_one(&store, 0).await;
     assert!(has_counts(1, 0, 0)(gone) && gone.dropped_bytes == bytes(0).len() as u64, "{gone:?}");
     assert!(has_counts(0, 0, 0)(delete_one(&store, 0).await), "already deleted");
-    store.observe_index(ASSET, LATER);
-    store.observe_index(ASSET, 1);
+    store.record_sender_index(ASSET, LATER);
+    store.record_sender_index(ASSET, 1);
     assert!(has_counts(0, 1, 0)(delete_one(&store, 1).await), "the highest index wins");
     drop(watching);
     let _new_watch = watch(&store);
@@ -79,7 +79,7 @@ async fn a_put_queued_behind_a_delete_stores_the_chunk_again() {
     let _watching = watch(&store);
     let deleting = start_stalled_delete(&store, &disk, 0);
     // a delayed PUT: the chunk is still in the index
-    store.observe_index(ASSET, LATER);
+    store.record_sender_index(ASSET, LATER);
     assert_eq!(store.known_status(&key(0)), ReplicaState::Stored);
     let task_store = Arc::clone(&store);
     let putting = tokio::spawn(async move { put(&task_store, 0).await });
@@ -107,7 +107,7 @@ async fn a_put_queued_before_a_delete_cancels_it() {
     };
     let busy = task(1);
     disk.wait_for_stalled();
-    store.observe_index(ASSET, LATER);
+    store.record_sender_index(ASSET, LATER);
     let putting = task(0);
     while store.dirs()[0].queued() == 0 {
         tokio::task::yield_now().await;
@@ -128,7 +128,7 @@ async fn checks_wait_for_running_deletes() {
     put_all(&store, 0..2).await;
     let _watching = watch(&store);
     let deleting = start_stalled_delete(&store, &disk, 0);
-    store.observe_index(ASSET, LATER);
+    store.record_sender_index(ASSET, LATER);
     let mut settled = std::pin::pin!(store.wait_for_deletes(ASSET));
     assert!(poll!(settled.as_mut()).is_pending(), "the tombstone may still reach the disk");
     // a second delete, now outdated, queues behind it

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use vs_core::hash::Hash;
 
 use super::*;
-use crate::gc::guard::{DeleteBatchId, DeleteDecision, GcFence};
+use crate::gc::fence::{DeleteBatchId, DeleteDecision, GcFence};
 
 const DELAY: Duration = Duration::from_secs(600);
 const ASSETS: u64 = 2;

@@ -10,8 +10,8 @@ use super::*;
 use crate::meta::{
     command::{Command, UploadBegin},
     incarnation::begin_incarnation,
+    kv::Txn,
     table::{assets::SourceInfo, clock::LeaderTerm, response::Response, uploads::Redundancy},
-    tables::Txn,
     test::{
         TestMeta, begin, coded, content_hash, join, part_of, put, rewritten, rotated_layout, track_of, upload_id,
         video_id,

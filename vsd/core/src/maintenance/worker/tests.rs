@@ -56,7 +56,7 @@ impl TestDirectory {
         let puts: Vec<_> = (0..CHUNKS).map(chunk).collect();
         let deletes = puts.iter().step_by(every).map(|put| WriteOp::Delete(put.key())).collect::<Vec<_>>();
         for ops in [puts.into_iter().map(WriteOp::from).collect(), deletes] {
-            assert!(engine.write_group(&ops).iter().all(Result::is_ok));
+            assert!(engine.write_batch(&ops).iter().all(Result::is_ok));
         }
         let config = MaintenanceConfig {
             scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
@@ -122,7 +122,7 @@ impl MaintenanceHost for TestDirectory {
     }
 
     async fn write(&self, op: WriteOp) -> Result<WriteOutcome, WriteError> {
-        self.engine.lock().expect("no panic before").write_group(&[op]).remove(0)
+        self.engine.lock().expect("no panic before").write_batch(&[op]).remove(0)
     }
 
     async fn retire(&self, emptied: Compaction<SimDisk>) -> Result<u64, RetireError> {

@@ -2,8 +2,9 @@
 
 use vs_core::injected;
 
-use super::step::{ApplyContext, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyResult, reject};
 use crate::meta::{
+    kv::{TableError, Txn},
     table::{
         aging::{self, ExpiryKind},
         clients::{CLIENTS_MAX, CLOSED_CLIENTS_MAX, ClientId, ClientRecord, Clients},
@@ -11,7 +12,6 @@ use crate::meta::{
         rejection::Reason,
         response::Response,
     },
-    tables::{TableError, Txn},
     view::View,
 };
 

@@ -8,8 +8,8 @@ use vs_core::{
 };
 
 use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, reject},
     nodes::{check_dirs, check_node},
-    step::{ApplyContext, ApplyError, ApplyResult, reject},
 };
 use crate::meta::table::{
     clock::{Clocks, LeaderTerm},

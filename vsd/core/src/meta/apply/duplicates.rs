@@ -6,7 +6,7 @@ use vs_core::{
     id::{AssetId, VideoId},
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
     assets::{AssetRecord, AssetState},
     events::EventKind,

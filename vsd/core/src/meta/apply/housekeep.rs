@@ -6,9 +6,9 @@
 use uuid::Uuid;
 use vs_core::id::{AssetId, UploadId, VideoId};
 
-use super::step::{ApplyContext, ApplyError, ApplyResult};
+use super::context::{ApplyContext, ApplyError, ApplyResult};
 use crate::meta::{
-    family::{TableDef, key, page, range},
+    kv::{KvStore, TableError},
     table::{
         aging::{self, ExpiryKind},
         assets::{AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, dedup_key},
@@ -22,7 +22,7 @@ use crate::meta::{
         response::Response,
         uploads::{UploadEnd, UploadPhase, UploadRecord, Uploads},
     },
-    tables::{KvStore, TableError},
+    table_def::{TableDef, key, page, range},
     view::View,
 };
 

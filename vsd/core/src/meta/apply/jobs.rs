@@ -5,10 +5,9 @@ use vs_core::{
     layout::DesiredState,
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
 use crate::meta::{
     command::JobAction,
-    family::{TableDef, page},
     table::{
         assets::{AssetRecord, AssetState, Assets},
         clock::{ClusterTime, LeaderTerm},
@@ -21,6 +20,7 @@ use crate::meta::{
         rejection::{Reason, Subject},
         response::Response,
     },
+    table_def::{TableDef, page},
 };
 
 /// For how long an asset keeps its scheme once a migration of it was cancelled.

@@ -11,7 +11,7 @@ use vs_core::{
     manifest::{MisplacedReplica, Part},
 };
 
-use super::step::{ApplyContext, ApplyError, reject};
+use super::context::{ApplyContext, ApplyError, reject};
 use crate::meta::table::{
     assets::{AssetRecord, Assets},
     layouts,

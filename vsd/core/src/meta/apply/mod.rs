@@ -5,6 +5,7 @@
 
 pub(crate) mod clients;
 pub(crate) mod cluster;
+pub(crate) mod context;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
@@ -15,7 +16,6 @@ pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
 pub(crate) mod rejoin;
-pub(crate) mod step;
 pub(crate) mod upgrade;
 pub(crate) mod uploads;
 pub(crate) mod versions;
@@ -23,15 +23,15 @@ pub(crate) mod videos;
 
 use super::{
     command::{Command, CommandEntry},
+    kv::{TableError, Txn},
     table::{
         clients::{ClientRecord, Clients},
         rejection::Reason,
         response::Response,
     },
-    tables::{TableError, Txn},
     view::View,
 };
-use step::{ApplyContext, ApplyError, ApplyResult, reject};
+use context::{ApplyContext, ApplyError, ApplyResult, reject};
 
 pub use housekeep::{has_pending_expiry, is_housekeeping_due};
 pub use jobs::MIGRATION_HOLD_MS;

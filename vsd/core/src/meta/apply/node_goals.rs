@@ -7,8 +7,8 @@ use vs_core::{
 };
 
 use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, reject},
     jobs::job_response,
-    step::{ApplyContext, ApplyError, ApplyResult, reject},
 };
 use crate::meta::table::{
     cluster::{Cluster, ClusterRecord},

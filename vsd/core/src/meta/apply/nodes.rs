@@ -8,7 +8,7 @@ use vs_core::{
     limit::WEIGHT_MILLI_MAX,
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::table::{
     counters::{self, Counter},
     dirs::{DIRS_MAX, DirRecord, DirSpec, DirState, Dirs},

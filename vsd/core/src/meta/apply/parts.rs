@@ -10,7 +10,7 @@ use vs_core::{
 };
 
 use super::{
-    step::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
+    context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
     uploads::check_ballot,
 };
 use crate::meta::table::{

@@ -8,7 +8,7 @@ use vs_core::{
     layout::{DesiredState, Layout, Scheme},
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
     assets::{AssetRecord, AssetState, Assets, Cleanup, CleanupCursor},
     clock::LeaderTerm,

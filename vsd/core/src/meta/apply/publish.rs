@@ -7,7 +7,7 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::table::{
     assets::{
         AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus, SOURCE_STREAMS_MAX, SourceInfo,

@@ -7,8 +7,8 @@ use uuid::Uuid;
 use vs_core::{id::NodeId, layout::DesiredState};
 
 use super::{
+    context::{ApplyContext, ApplyResult, reject},
     nodes::check_node,
-    step::{ApplyContext, ApplyResult, reject},
 };
 use crate::meta::table::{
     dirs::{DirRecord, Dirs},

@@ -2,9 +2,10 @@
 
 use vs_core::limit::PAGE_ITEMS_MAX;
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
     command::Command,
+    kv::{KvStore, TableError},
     table::{
         nodes::{self, NodeSpec},
         rejection::{Reason, Rejection},
@@ -12,7 +13,6 @@ use crate::meta::{
         upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
         videos,
     },
-    tables::{KvStore, TableError},
     view::View,
 };
 

@@ -10,8 +10,8 @@ use vs_core::{
 };
 
 use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
     duplicates::ended_upload_response,
-    step::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
 };
 use crate::meta::{
     command::UploadBegin,

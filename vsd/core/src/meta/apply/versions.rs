@@ -7,7 +7,7 @@ use vs_core::{
     manifest::Track,
 };
 
-use super::step::{ApplyContext, ApplyError, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
     assets::{AssetRecord, Assets, Cleanup, CleanupCursor, PendingVersion},
     clock::LeaderTerm,

@@ -9,7 +9,7 @@ use vs_core::{
 };
 
 use super::{
-    step::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
+    context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
     uploads::{check_redundancy, check_tags, check_title},
 };
 use crate::meta::table::{

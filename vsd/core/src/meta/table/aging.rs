@@ -8,8 +8,8 @@ use uuid::Uuid;
 
 use super::{clock::ClusterTime, settings::SettingName};
 use crate::meta::{
-    family::{TableDef, key, page},
-    tables::{KvStore, TableError, Txn},
+    kv::{KvStore, TableError, Txn},
+    table_def::{TableDef, key, page},
 };
 
 /// What expires.
@@ -81,7 +81,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::{family::test::round_trip, tables::MemKvStore};
+    use crate::meta::{kv::MemKvStore, table_def::test::round_trip};
 
     proptest! {
         #[test]

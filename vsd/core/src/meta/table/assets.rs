@@ -19,7 +19,7 @@ use super::{
     clock::ClusterTime,
     uploads::{Redundancy, TrackOptions},
 };
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 /// Most streams of a source that are stored.
 pub const SOURCE_STREAMS_MAX: usize = 200;
@@ -252,7 +252,7 @@ mod tests {
     use vs_core::manifest::TrackKind;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn asset(id: u64, text: &str, number: u64, init: Vec<u8>) -> AssetRecord {
         let track = Track {

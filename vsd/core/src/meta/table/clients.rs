@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{clock::ClusterTime, response::Response};
-use crate::meta::family::{KeyPart, TableDef};
+use crate::meta::table_def::{KeyPart, TableDef};
 
 /// Most open sessions.
 pub const CLIENTS_MAX: u64 = 10_000;
@@ -78,7 +78,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::{family::test::round_trip, table::rejection::Reason};
+    use crate::meta::{table::rejection::Reason, table_def::test::round_trip};
 
     fn client(id: u128, seq: u64, what: String) -> (ClientId, ClientRecord) {
         let response = Some(Response::Rejected(Reason::Text(what).into()));

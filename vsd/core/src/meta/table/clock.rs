@@ -8,7 +8,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use vs_core::id::NodeId;
 
-use crate::meta::family::{KeyPart, TableDef};
+use crate::meta::table_def::{KeyPart, TableDef};
 
 /// The most that one tick adds: a leader that was frozen must not make everything expire at once when it wakes up.
 pub const TICK_MS_MAX: u64 = 2_000;
@@ -124,7 +124,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     proptest! {
         #[test]

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, Epoch, INCARNATION_BIT};
 
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterRecord {
@@ -55,7 +55,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     proptest! {
         #[test]

@@ -5,8 +5,8 @@
 use vs_core::id::INCARNATION_BIT;
 
 use crate::meta::{
-    family::{TableDef, load},
-    tables::{KvStore, TableError, Txn},
+    kv::{KvStore, TableError, Txn},
+    table_def::{TableDef, load},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::{family::test::round_trip, tables::MemKvStore};
+    use crate::meta::{kv::MemKvStore, table_def::test::round_trip};
 
     proptest! {
         #[test]

@@ -6,8 +6,8 @@ use uuid::Uuid;
 use vs_core::id::{DirId, NodeId};
 
 use crate::meta::{
-    family::{TableDef, page},
-    tables::{KvStore, TableError},
+    kv::{KvStore, TableError},
+    table_def::{TableDef, page},
 };
 
 /// Most data directories of a node.
@@ -82,7 +82,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn dir(id: u64, text: &str) -> (DirId, DirRecord) {
         let states = [DirState::Ok, DirState::ReadOnly { reason: text.to_owned() }, DirState::Missing];

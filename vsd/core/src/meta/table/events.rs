@@ -16,8 +16,8 @@ use super::{
     uploads::{Redundancy, UploadEnd},
 };
 use crate::meta::{
-    family::TableDef,
-    tables::{TableError, Txn},
+    kv::{TableError, Txn},
+    table_def::TableDef,
 };
 
 pub const EVENTS_MAX: u64 = 10_000;
@@ -171,7 +171,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::{family::test::round_trip, table::rejection::Reason};
+    use crate::meta::{table::rejection::Reason, table_def::test::round_trip};
 
     fn event(seq: u64, number: u64, text: String) -> (u64, Event) {
         let kinds = [

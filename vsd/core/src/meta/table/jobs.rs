@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use vs_core::id::{AssetId, JobId, NodeId};
 
 use super::coded::stored_as_text;
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 /// Most jobs that have not ended.
 pub const JOBS_OPEN_MAX: usize = 100;
@@ -188,7 +188,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn job(id: u64, number: u64, what: String) -> (JobId, JobRecord) {
         let record = JobRecord {
@@ -225,7 +225,7 @@ mod tests {
         assert_eq!(decode(b"\x01\xa6paused"), Ok(JobNote::Paused));
         assert_eq!(decode(b"\x01\xacjob j4 again"), Ok(JobNote::Text("job j4 again".to_owned())));
         let future = r#"{"future":{"node":2}}"#;
-assert_eq!(decode(&vs_core::codec::encode(&future)), Ok(JobNote::Text(future.to_owned())));
+        assert_eq!(decode(&vs_core::codec::encode(&future)), Ok(JobNote::Text(future.to_owned())));
     }
 
     #[test]

@@ -8,8 +8,8 @@ use vs_core::{
 
 use super::counters::{self, Counter};
 use crate::meta::{
-    family::{TableDef, page},
-    tables::{KvStore, TableError, Txn},
+    kv::{KvStore, TableError, Txn},
+    table_def::{TableDef, page},
 };
 
 /// Most epochs removed in one step.
@@ -116,7 +116,7 @@ mod tests {
     use vs_core::layout::LayoutNode;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn layout(epoch: u64, zone: String, weight_milli: u32) -> (Epoch, Layout) {
         let node = LayoutNode { id: NodeId(1), zone, weight_milli, desired_state: DesiredState::In };

@@ -8,8 +8,8 @@ use vs_core::{id::NodeId, layout::DesiredState, limit::DEFAULT_WEIGHT_MILLI};
 
 use super::upgrade::{BASE_COMMAND_VERSION, COMMAND_VERSION};
 use crate::meta::{
-    family::{TableDef, page},
-    tables::{KvStore, TableError},
+    kv::{KvStore, TableError},
+    table_def::{TableDef, page},
 };
 
 /// Most nodes registered at a time.
@@ -189,7 +189,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn node(id: u64, text: &str) -> (NodeId, NodeRecord) {
         let text = || text.to_owned();

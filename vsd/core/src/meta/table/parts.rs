@@ -12,7 +12,7 @@ use vs_core::{
     manifest::MisplacedReplica,
 };
 
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 /// Longest name of a track, in bytes.
 pub const TRACK_NAME_BYTES_MAX: usize = 64;
@@ -65,7 +65,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     type RawRow = (u64, [u8; 32], u64, Option<u64>);
 

@@ -6,8 +6,8 @@ use std::{fmt, str::FromStr};
 use serde::{Deserialize, Serialize};
 
 use crate::meta::{
-    family::{TableDef, load},
-    tables::{KvStore, TableError},
+    kv::{KvStore, TableError},
+    table_def::{TableDef, load},
 };
 
 const SECOND: u64 = 1_000;
@@ -124,7 +124,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     proptest! {
         #[test]

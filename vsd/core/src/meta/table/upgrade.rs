@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::id::VideoId;
 
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
 pub const COMMAND_VERSION: u32 = 4;

@@ -10,7 +10,7 @@ use vs_core::{
 };
 
 use super::{clock::ClusterTime, rejection::Reason};
-use crate::meta::family::TableDef;
+use crate::meta::table_def::TableDef;
 
 /// Longest file name, in characters.
 pub const FILE_NAME_CHARS_MAX: usize = 1_000;
@@ -158,7 +158,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::family::test::round_trip;
+    use crate::meta::table_def::test::round_trip;
 
     fn upload(id: [u8; 16], text: &str, number: u64) -> UploadRecord {
         let hash = Hash::of(text.as_bytes());

@@ -10,8 +10,8 @@ use vs_core::{
 
 use super::{clock::ClusterTime, upgrade::Upgrade};
 use crate::meta::{
-    family::{TableDef, key, load, page},
-    tables::{KvStore, TableError, Txn},
+    kv::{KvStore, TableError, Txn},
+    table_def::{TableDef, key, load, page},
 };
 
 /// When a video was put into the trash.
@@ -204,7 +204,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::meta::{family::test::round_trip, tables::MemKvStore};
+    use crate::meta::{kv::MemKvStore, table_def::test::round_trip};
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
@@ -239,8 +239,8 @@ mod tests {
             let after = video([1; 16], 2, second.clone(), None);
             put(&mut txn, &before).expect("memory");
             put(&mut txn, &after).expect("memory");
-            prop_assert_eq!(with_title(&txn, &second, 9), Ok(vec![after.clone()]));
-            prop_assert_eq!(with_title(&txn, &first, 9).map(|found| found.len()), Ok(usize::from(first == second)));
+            prop_assert_eq!(named::<ByTitle>(&txn, &second, 9), Ok(vec![after.clone()]));
+            prop_assert_eq!(named::<ByTitle>(&txn, &first, 9).map(|found| found.len()), Ok(usize::from(first == second)));
             prop_assert_eq!(of_asset(&txn, AssetId(1), 9), Ok(vec![]));
             prop_assert_eq!(of_asset(&txn, AssetId(2), 9), Ok(vec![after]));
             remove(&mut txn, before.id).expect("memory");

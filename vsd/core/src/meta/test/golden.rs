@@ -22,7 +22,7 @@ use serde::{
 use vs_core::{codec, id::JobId};
 
 use super::*;
-use crate::meta::{family::TableDef, table::parts::Parts};
+use crate::meta::{table::parts::Parts, table_def::TableDef};
 
 /// One entry of every kind of command, in the order of the golden file.
 fn entries() -> Vec<CommandEntry> {

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
 use crate::meta::{
-    family::{TableDef, page},
     table::{
         assets::{Assets, Cleanup, Dedup, dedup_key},
         clients::Clients,
@@ -17,6 +16,7 @@ use crate::meta::{
         uploads::Uploads,
         videos::{ByAsset, ByTitle, Videos},
     },
+    table_def::{TableDef, page},
 };
 
 pub(crate) fn all<F: TableDef>(tables: &MemKvStore) -> Vec<(F::Id, F::Value)> {

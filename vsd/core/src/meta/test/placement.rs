@@ -3,8 +3,8 @@
 use super::*;
 use crate::meta::table::{EventKind, LeaderTerm, Redundancy, Response, SourceInfo, VideoRecord};
 use crate::meta::{
-    family::page,
     table::{assets::Assets, parts::MisplacedRows},
+    table_def::page,
 };
 
 const FIRST: Version = Version(1);

@@ -69,7 +69,7 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
         steps += 1;
     }
     assert_eq!(steps, 3);
-    let is_found = |name| matches!(meta.view().resolve(name), Ok(crate::meta::view::VideoMatch::One(_)));
+    let is_found = |name| matches!(meta.view().resolve(name), Ok(VideoMatch::One(_)));
     assert_eq!(["take30", "take2099.mp4", "take29"].map(is_found), [true, true, false]);
     let mut listed: Vec<VideoRecord> = Vec::new();
     for _ in 0..3 {

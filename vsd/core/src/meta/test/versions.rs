@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::meta::table::{AssetRecord, EventKind, LeaderTerm, Response};
-use crate::meta::{family::page, table::parts::Parts};
+use crate::meta::{table::parts::Parts, table_def::page};
 
 fn begin_version(asset: AssetId, scheme: Scheme, epoch: u64) -> Command {
     Command::VersionBegin { asset, scheme, epoch: Epoch(epoch), term: LeaderTerm::new(0, NodeId(0)) }

@@ -142,7 +142,7 @@ fn damage_is_still_reported_after_recovery_seals_the_file() {
 fn punched_records_are_not_damage() {
     let disk = stored(&[1, 2]);
     let mut engine = open(&disk);
-    assert!(matches!(engine.write_group(&[WriteOp::Delete(put(1).key())])[..], [Ok(WriteOutcome::Deleted)]));
+    assert!(matches!(engine.write_batch(&[WriteOp::Delete(put(1).key())])[..], [Ok(WriteOutcome::Deleted)]));
     engine.close();
     assert_eq!(flaws(&disk), CLEAN);
     let checked = look(&disk, true, false);
@@ -282,7 +282,7 @@ fn misnamed_files_are_reported() {
 fn inspect_lists_every_record_with_its_payload_status() {
     let disk = stored(&[1, 2, 3]);
     let mut engine = open(&disk);
-    engine.write_group(&[WriteOp::Delete(put(1).key())]);
+    engine.write_batch(&[WriteOp::Delete(put(1).key())]);
     engine.close();
     flip(&disk, 1, 5_000);
     let file = open_superblock(&disk, &file_name(1)).expect("sound");

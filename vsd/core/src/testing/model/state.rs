@@ -312,7 +312,7 @@ impl Model {
         let reads = self.faults().read_fails_after.is_none() && self.read_all && !self.killing;
         let writes_fail = self.faults().write_fails_after.is_some() || self.killing;
         let mut deletes_left = if writes_fail { 0 } else { self.reserve_blocks() };
-        let answers = self.engine().write_group(&ops);
+        let answers = self.engine().write_batch(&ops);
         assert_eq!(answers.len(), changes.len());
         let mut touched = BTreeSet::new();
         for (change, answer) in changes.iter().zip(&answers) {
@@ -459,7 +459,7 @@ impl Model {
             batch.moves.iter().map(of).collect::<Vec<_>>()
         };
         let before = sequences(&reader);
-        let answers = self.engine().write_group(&batch.moves);
+        let answers = self.engine().write_batch(&batch.moves);
         assert!(before == sequences(&reader), "ENG-SEQ: a move changes a sequence");
         let mut failed = false;
         for answer in &answers {

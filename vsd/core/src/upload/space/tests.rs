@@ -94,7 +94,10 @@ fn error_lists_free_space_per_node() {
     let usage = BTreeMap::from([(NodeId(1), left(3)), (NodeId(2), full), (NodeId(3), reported(0))]);
     let shortage = check_capacity(70 * MIB, Scheme::REPLICATED, &layout(3), &usage).expect_err("no room");
     let failure = Failure::from(shortage);
-    assert_eq!((failure.code, failure.what.as_str()), (ErrorCode::NoSpace, "not enough space in the cluster for 70.0 MiB"));
+    assert_eq!(
+        (failure.code, failure.what.as_str()),
+        (ErrorCode::NoSpace, "not enough space in the cluster for 70.0 MiB")
+    );
     let why = [
         "n1: 3.0 MiB free below its limit of 95 % of 1000.0 MiB",
         "n2: 0 B free below its limit of 95 % of 48.0 MiB",

@@ -86,7 +86,7 @@ pub(crate) enum OpenMode {
 type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// The parts that serve the calls of this node and of others.
-pub(crate) struct Inner {
+pub(crate) struct MetaNode {
     pub(crate) node: NodeId,
     pub(crate) raft: Raft,
     pub(crate) log: RaftLog,
@@ -103,7 +103,7 @@ pub(crate) struct Inner {
 }
 
 /// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
-pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenError> {
+pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
     rebuild_state_if_damaged(&options.dir)?;
     let state = StateStore::open(&options.dir.join("state"))?;
     let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
@@ -135,7 +135,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenE
     let proposals = Proposals::new(raft.clone(), leadership.clone(), peers.clone(), state.clone(), Handle::current());
     let layouts = LayoutCache::default();
     let monitor = ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone(), layouts.clone());
-    let inner = Arc::new(Inner {
+    let inner = Arc::new(MetaNode {
         node,
         raft,
         log,
@@ -161,7 +161,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<Inner>, OpenE
     Ok(inner)
 }
 
-impl Inner {
+impl MetaNode {
     fn housekeeping(&self) -> Housekeeping {
         Housekeeping {
             raft: self.raft.clone(),

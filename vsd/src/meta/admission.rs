@@ -14,13 +14,13 @@ use vsd_core::meta::{
     table::{NodeRecord, NodeSpec, Reason, Response},
 };
 
-use super::inner::Inner;
+use super::meta_node::MetaNode;
 use crate::raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError};
 
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-impl Inner {
+impl MetaNode {
     /// Registers a new node, or takes back one that was a member.
     pub(crate) async fn admit(&self, join: v1::JoinRequest) -> Result<v1::JoinResponse, Failure> {
         let me = self.peers.me();
@@ -35,7 +35,7 @@ impl Inner {
                     ))
                     .hint("to join this one, name an empty directory with `--data-dir DIR`"));
             }
-            if join.without_log { self.take_back(&join).await? } else { self.readmit(&join).await? }
+            if join.without_log { self.rejoin_without_log(&join).await? } else { self.readmit(&join).await? }
         };
         let state = self.state.read();
         let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).map_err(MetaError::from)?;
@@ -57,7 +57,7 @@ impl Inner {
     }
 
     /// The id of a former member that comes without its log.
-    async fn take_back(&self, join: &v1::JoinRequest) -> Result<NodeId, Failure> {
+    async fn rejoin_without_log(&self, join: &v1::JoinRequest) -> Result<NodeId, Failure> {
         if join.incarnation != self.peers.me().incarnation {
             match self.readmit(join).await {
                 // it was removed, or has voted in this incarnation

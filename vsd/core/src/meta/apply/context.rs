@@ -3,13 +3,13 @@
 use vs_core::injected;
 
 use crate::meta::{
+    kv::{TableError, Txn},
     table::{
         clock::{ClusterTime, LeaderTerm},
         events::{self, EventKind},
         rejection::{Reason, Rejection, Subject},
         response::Response,
     },
-    tables::{TableError, Txn},
     view::View,
 };
 

@@ -1,4 +1,4 @@
-//! The node's [`GcFence`](guard::GcFence), shared by the writers of its directories and the handlers of requests. Its lock
+//! The node's [`GcFence`](fence::GcFence), shared by the writers of its directories and the handlers of requests. Its lock
 //! is held for a lookup only, never while a disk works.
 
 use std::{
@@ -8,11 +8,11 @@ use std::{
 
 use tokio::sync::Notify;
 use vs_core::id::AssetId;
-use vsd_core::gc::guard::{self, DeleteBatchId, DeleteDecision};
+use vsd_core::gc::fence::{self, DeleteBatchId, DeleteDecision};
 
 #[derive(Debug, Default)]
 pub(crate) struct SharedGcFence {
-    fence: Mutex<guard::GcFence>,
+    fence: Mutex<fence::GcFence>,
     ended: Notify,
 }
 
@@ -36,7 +36,7 @@ impl SharedGcFence {
         AssetWatch { of: Arc::clone(self), assets: BTreeSet::new() }
     }
 
-    pub(crate) fn observe_index(&self, asset: AssetId, index: u64) {
+    pub(crate) fn record_sender_index(&self, asset: AssetId, index: u64) {
         self.lock().record_sender_index(asset, index);
     }
 
@@ -60,7 +60,7 @@ impl SharedGcFence {
     }
 
     /// Every change is one insertion or removal, so a panic elsewhere leaves it consistent.
-    fn lock(&self) -> MutexGuard<'_, guard::GcFence> {
+    fn lock(&self) -> MutexGuard<'_, fence::GcFence> {
         self.fence.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

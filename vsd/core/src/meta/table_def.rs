@@ -9,7 +9,7 @@ use vs_core::{
     id::{AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
 };
 
-use super::tables::{KvPair, KvStore, TableError, Txn};
+use super::kv::{KvPair, KvStore, TableError, Txn};
 
 /// A part of a key.
 pub(crate) trait KeyPart: Sized {
@@ -213,7 +213,7 @@ pub(crate) mod test {
     use std::fmt::Debug;
 
     use super::*;
-    use crate::meta::tables::MemKvStore;
+    use crate::meta::kv::MemKvStore;
 
     /// Records come back as they were stored, and keys sort as ids do.
     pub(crate) fn round_trip<F: TableDef>(a: (F::Id, F::Value), b: (F::Id, F::Value))

@@ -9,7 +9,7 @@ use vs_core::{hash::Hasher, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{Command, table::Response, without_wording};
 
-use super::{handle::Meta, inner::Inner};
+use super::{handle::Meta, meta_node::MetaNode};
 use crate::raft::{generation::StateRead, peers::PeerError, types::MetaError};
 
 /// How long a replica may take to apply the marked entry.
@@ -68,7 +68,7 @@ impl Meta {
     }
 }
 
-impl Inner {
+impl MetaNode {
     /// The digest of the state right after the marked entry at `index`.
     pub(crate) async fn digest(&self, index: u64) -> Result<v1::DigestResponse, MetaError> {
         let mut applied = self.state.watch_applied();
