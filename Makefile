@@ -4,7 +4,7 @@
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make test                   everything CI runs
 #   make lint / make fix        style and lints; fix also writes generated files
-#   make long                   the slow suites: 2 GiB upload, 50 kills, long histories, storms, moves that are struck at every step, a long lab
+#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
@@ -62,7 +62,7 @@ fix: need
 	@VS_FIX=1; export VS_FIX; $(CARGO) test --quiet --package vs-wire --test codegen && $(CARGO) test --quiet --package vs-tests --test drift --test fuzz
 
 long: build
-	@$(CARGO) test --package vs-tests --test long -- --ignored --nocapture
+	@$(CARGO) test --package vs-tests --test long --test media -- --ignored --nocapture
 	@$(CARGO) test --package vs-tests --test interrupted -- --ignored --nocapture --test-threads 1
 	@$(CARGO) test --package vs-tests --test lab -- --ignored --nocapture --test-threads 1
 	@$(CARGO) test --package vs-tests --test histories -- --ignored --nocapture --test-threads 1

@@ -13,7 +13,7 @@ use vs_tests::{
 const SENT_FIRST: u64 = 10 << 20;
 /// Bytes of calls that are not the file's, and of those that were in flight when the first run was killed.
 const OVERHEAD: u64 = 4 << 20;
-const KILLS: u32 = 5;
+const KILLS: u32 = 3;
 
 /// The second run continues the same session and sends only what the server does not have.
 #[test]

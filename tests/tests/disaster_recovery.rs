@@ -84,7 +84,7 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
     // a node that is started without --join is refused, and its log has the command to use
     cluster.node_mut(0).launch();
     let command =
-        format!("vsd serve --join {} --data-dir {}", cluster.advertised_addr(2), cluster.node(0).data_dir().display());
+        format!(" --join {} --data-dir {}`", cluster.advertised_addr(2), cluster.node(0).data_dir().display());
     wait_for("the command in its log", || cluster.node(0).log().contains(&command).then_some(()));
     cluster.kill(0);
     assert!(

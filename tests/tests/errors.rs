@@ -58,7 +58,7 @@ fn unknown_and_ambiguous_videos_are_errors() {
         );
     }
     assert!(!out.exists());
-    let short = tools.vsctl(&["show", &same_title[0].id[..3]]);
+    let short = tools.vsctl(&["show", &same_title[0].id[..2]]);
     assert!([2, 5].contains(&short.code) && short.error_code().is_some(), "{short}");
     tools.vsplay(&[UNKNOWN, "--headless"]).fails(5, "VS-E0501");
     tools.vsplay(&["Twin", "--headless"]).fails(2, "VS-E0502");

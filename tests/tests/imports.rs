@@ -80,7 +80,7 @@ impl Imports {
     }
 
     /// Files that use what the file above them defines or hands on.
-    fn resolve_from_above(&self) -> Vec<String> {
+    fn upward_imports(&self) -> Vec<String> {
         let pairs = self.uses.iter().flat_map(|(module, used)| used.iter().map(move |other| (module, other)));
         let above = pairs.filter(|(module, other)| module.len() > other.len() && module.starts_with(other));
         above.map(|(module, other)| format!("{} uses {}", shown(module), shown(other))).collect()
@@ -246,9 +246,7 @@ fn imports_run_one_way() {
     for (folder, layers) in folders {
         let imports = Imports::of(folder);
         found.extend(imports.circles().into_iter().map(|what| format!("{folder}: a circle: {what}")));
-        found.extend(
-            imports.resolve_from_above().into_iter().map(|what| format!("{folder}: from the file above: {what}")),
-        );
+        found.extend(imports.upward_imports().into_iter().map(|what| format!("{folder}: from the file above: {what}")));
         if !layers.is_empty() {
             found.extend(imports.upwards(layers).into_iter().map(|what| format!("{folder}: upwards: {what}")));
         }

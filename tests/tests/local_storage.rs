@@ -55,7 +55,7 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
         node.kill();
         let _ = tools.shell(&format!("cd ../library/meta/state && {damage}")).ok();
         if nth == 0 {
-            node.vsd(&["snapshot", "save", "saved"]).ok().says(&["1 video"]);
+            tools.shell("vsd snapshot save saved --data-dir ../library").ok().says(&["1 video"]);
         }
         node.restart();
         assert_eq!(tools.show(&video.id)["title"], title, "{damage}");

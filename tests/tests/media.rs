@@ -53,8 +53,18 @@ fn check_all(files: &[PathBuf], check: impl Fn(&Path, usize) -> Vec<String> + Sy
 
 #[test]
 fn real_videos_download_and_play_unchanged() {
+    check_real_videos(5);
+}
+
+#[test]
+#[ignore = "takes minutes: make long"]
+fn all_real_videos_download_and_play_unchanged() {
+    check_real_videos(1);
+}
+
+fn check_real_videos(every_nth: usize) {
     let Some(folder) = collection::folder() else { return };
-    let files = collection::files(&folder, false);
+    let files: Vec<_> = collection::files(&folder, false).into_iter().step_by(every_nth).collect();
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();
     let work_dir = node.work_dir();

@@ -156,7 +156,7 @@ fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     (0..3).for_each(|at| drop(cluster.tools(at).vsctl(&["scrub", "start", "--wait"])));
     poll_slowly("the lost chunk to be reported", || {
         let output = tools.vsctl(&["status", "-o", "json"]);
-        (output.code == 0 && output.json()["notes"].to_string().contains("upload them again")).then_some(())
+        (output.code == 0 && output.json()["notes"].to_string().contains("cannot be rebuilt")).then_some(())
     });
     assert_eq!(tools.show(&video.id)["redundancy"]["missing"], 1);
     other.assert_reads(&tools);
@@ -173,7 +173,7 @@ fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     again.assert_reads(&tools);
     poll_slowly("the report to end", || {
         let output = tools.vsctl(&["status", "-o", "json"]);
-        (output.code == 0 && !output.json()["notes"].to_string().contains("upload them again")).then_some(())
+        (output.code == 0 && !output.json()["notes"].to_string().contains("cannot be rebuilt")).then_some(())
     });
     cluster.assert_raft_safety();
 }

@@ -108,7 +108,9 @@ fn an_upload_goes_to_another_node_when_its_node_dies() {
     let mut command = cluster.tools(at).command("vsctl");
     let upload =
         program::start(command.args(["upload", "-q", "--title", "Moved", "--bwlimit", "64KiB/s"]).arg(&file), None);
-    wait_for("bytes to arrive", || other.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0));
+    let session =
+        wait_for("bytes to arrive", || other.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0));
+    assert_eq!(session["state"], "receiving", "every node shows the progress");
     cluster.kill(at);
     let killed = Instant::now();
     let id = upload.wait().ok().out();

@@ -29,6 +29,7 @@ const LS_KEYS: &[&str] = &[
     "physical_bytes",
     "created_at",
     "tracks",
+    "tags",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

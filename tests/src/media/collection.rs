@@ -32,6 +32,7 @@ pub fn files(collection: &Path, is_malformed: bool) -> Vec<PathBuf> {
             files.extend(entries.map(|entry| entry.path()).filter(|path| path.is_file()));
         }
     }
+    files.retain(|file| file.extension().is_none_or(|extension| extension != "md" && extension != "sh"));
     files.sort();
     files
 }

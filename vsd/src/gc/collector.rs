@@ -1,4 +1,4 @@
-//! Deletes this node's replicas that the cluster does not need. [`vsd_core::gc::collector`] decides; here chunks are
+//! Deletes this node's replicas that the cluster does not need. [`vsd_core::gc::planner`] decides; here chunks are
 //! listed, metadata is read, and the store deletes.
 //!
 //! Invariants:
@@ -22,8 +22,8 @@ use tokio_util::sync::CancellationToken;
 use vs_core::id::NodeId;
 use vsd_core::{
     gc::{
-        collector::{GcPlanner, GcStep, SLICE_KEYS_MAX},
         needed::NodeRetention,
+        planner::{GcPlanner, GcStep, SLICE_KEYS_MAX},
     },
     meta::{TableError, table::SettingName},
     storage::ChunkKey,
@@ -189,9 +189,9 @@ impl GcTask {
         let planned = tokio::task::spawn_blocking(move || {
             let planned = NodeRetention::new(state.view(), node).map_err(GcError::from).and_then(|retention| {
                 let desired = |asset| {
-                    if stop.is_cancelled() { Err(GcError::Stopped) } else { Ok(retention.desired_chunks(asset)?) }
+                    if stop.is_cancelled() { Err(GcError::Stopped) } else { Ok(retention.needed_chunks(asset)?) }
                 };
-                planner.apply_desired_chunks(index, desired, now)
+                planner.apply_needed_chunks(index, desired, now)
             });
             (planner, planned)
         });

@@ -30,7 +30,7 @@ impl StartMode {
     }
 }
 
-/// Locks the data directory, and initializes it if it is empty and may be.
+/// Locks the data directory, and initializes it if it is empty and `mode` allows that.
 pub(crate) async fn open_data_dir(
     config: &Config,
     mode: &StartMode,
@@ -59,18 +59,19 @@ pub(crate) async fn open_data_dir(
     Ok(data)
 }
 
-/// The node that all directories of `storage.dirs` belong to.
+/// The node that the directories of `storage.dirs` belong to, besides those that are empty or lost.
 pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
     let owner =
         |dir: &std::path::PathBuf| DirIdentity::read(dir).ok()?.map(|identity| (identity.cluster, identity.node));
-    let first = owner(config.storage.dirs.first()?)?;
-    config.storage.dirs.iter().all(|dir| owner(dir) == Some(first)).then_some(first)
+    let mut owners = config.storage.dirs.iter().filter_map(owner);
+    let first = owners.next()?;
+    owners.all(|other| other == first).then_some(first)
 }
 
 /// Refuses a new node whose disks all belong to a node: that one has lost its data directory.
 fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     let Some((cluster, node)) = owner_of_chunks(config) else { return Ok(()) };
     Err(Failure::new(ErrorCode::DataDir, format!("there is no node in {}", config.node.data_dir.display()))
-        .because(format!("every directory of storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"))
+        .because(format!("the chunks in storage.dirs belong to {node} of cluster {cluster}; nothing was changed"))
         .hint("mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin HOST:PORT`"))
 }

@@ -31,7 +31,11 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
             continue;
         }
         match dirs.iter().position(|dir| key_of(dir) == Some(key)) {
-            Some(at) if at < configured => retire_if_copied(&path, &dirs[at], &config.node.data_dir)?,
+            Some(at)
+                if at < configured && !known.iter().any(|dir| dir.key == key && dirs[at] == Path::new(&dir.path)) =>
+            {
+                retire_if_copied(&path, &dirs[at], &config.node.data_dir)?
+            }
             Some(_) => {}
             None => dirs.push(path),
         }
@@ -61,7 +65,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .hint(format!("to keep using it, write under [storage]: dirs = {line}")))
 }
 
-/// For two directories with one key: checks that `copy` has all of `old`, and marks that one as retired.
+/// For two directories with one key: checks that `copy`, which is new to the node, has all of `old`, and marks that one as retired.
 fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Failure> {
     let inode = |dir: &Path| fs::metadata(dir).map(|metadata| (metadata.dev(), metadata.ino())).ok();
     // a copy of a whole node does not depend on the original
@@ -70,17 +74,22 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
         return Ok(());
     }
     let retired = old.join(IS_RETIRED);
-    let lacking =
-        superblocks(old).find(|(name, bytes)| fs::metadata(copy.join(name)).map_or(0, |file| file.len()) < *bytes);
-    let Some((name, _)) = lacking else {
-        // the next start does not compare them, because compaction removes files of the copy
+    let lacking = |from: &Path, to: &Path| {
+        superblocks(from).find(|(name, bytes)| fs::metadata(to.join(name)).map_or(0, |file| file.len()) < *bytes)
+    };
+    let Some((name, _)) = lacking(old, copy) else {
+        // or it would count as forgotten once the disk of the copy is lost
         let _ = fs::write(retired, "");
         return Ok(());
+    };
+    let hint = match lacking(copy, old) {
+        None => format!("finish the copy: `cp -a {}/. {}`", shell_quote_path(old), shell_quote_path(copy)),
+        Some(_) => format!("each has what the other lacks, so copy nothing; name {} in storage.dirs", old.display()),
     };
     Err(Failure::new(ErrorCode::Config, format!("{} is an incomplete copy of {}", copy.display(), old.display()))
         .because(format!("{} is missing or too short there; nothing was changed", name.display()))
         .because(format!("if the copy is the newer one: touch {}", shell_quote_path(&retired)))
-        .hint(format!("finish the copy: `cp -a {}/. {}`", shell_quote_path(old), shell_quote_path(copy))))
+        .hint(hint))
 }
 
 fn key_of(dir: &Path) -> Option<Uuid> {

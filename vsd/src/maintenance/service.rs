@@ -18,7 +18,7 @@ use crate::{
     system::{as_millis, wall_ms},
 };
 
-/// The maintenance of all data directories of this node; clones share it.
+/// The maintenance of all chunk directories of this node; clones share it.
 #[derive(Clone, Debug)]
 pub(crate) struct MaintenanceService {
     node: NodeId,

@@ -50,7 +50,7 @@ struct MaintenanceFile {
     checkpoint: maintenance::MaintenanceCheckpoint,
 }
 
-/// The maintenance of one data directory. Ends with [`shutdown`](Self::shutdown) or when it is dropped.
+/// The maintenance of one chunk directory. Ends with [`shutdown`](Self::shutdown) or when it is dropped.
 #[derive(Debug)]
 pub(crate) struct MaintenanceWorker<D: Disk = RealDisk> {
     shared: Arc<WorkerShared<D>>,

@@ -75,7 +75,7 @@ impl MetaNode {
         self.register(Command::NodeRejoin { key: key_of(join)?, spec: spec_of(join)?, previous }).await
     }
 
-    /// Whether a node may keep its id with the data that it has; [`crate::raft::offline`] says why one of an earlier
+    /// Takes a node back under its old id, and records its address; [`crate::raft::offline`] says why one of an earlier
     /// incarnation may.
     async fn readmit(&self, join: &v1::JoinRequest) -> Result<NodeId, Failure> {
         let (me, node) = (self.peers.me(), NodeId(join.node));

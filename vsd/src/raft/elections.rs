@@ -192,8 +192,13 @@ impl Elections {
 
     async fn transfer_to(&self, target: NodeId) -> Result<(), MetaError> {
         let matched = || self.leadership.metrics().replication.and_then(|all| all.get(&target.0).copied().flatten());
-        let (_, last) = self.last()?;
-        while matched().is_none_or(|id| id.index < last) {
+        // a change of voters has a second entry, without which the target would lose
+        let began = tokio::time::Instant::now();
+        while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        let is_behind = || self.last().map(|(_, last)| matched().is_none_or(|id| id.index < last));
+        while is_behind()? {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         // the target answers late or never; what counts is whom this node follows

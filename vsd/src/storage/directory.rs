@@ -1,4 +1,4 @@
-//! One open data directory: a thread of its own writes, and reads run on threads that may block.
+//! One open chunk directory: a thread of its own writes, and reads run on threads that may block.
 //!
 //! Invariants:
 //! - One thread writes. A change is answered only after the fsync that covers it (DUR-1).
@@ -106,7 +106,7 @@ impl Histogram {
     }
 }
 
-/// A data directory. Dropping it waits for its writer, so that nobody opens it again before.
+/// A chunk directory. Dropping it waits for its writer, so that nobody opens it again before.
 #[derive(Debug)]
 pub(crate) struct Directory<D: Disk = RealDisk> {
     id: DirId,

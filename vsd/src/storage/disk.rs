@@ -24,7 +24,7 @@ use super::file_system::Quirks;
 /// What `st_blocks` counts in, whatever the file system's own blocks are.
 pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
 
-/// The disk that a data directory is served from: the directory itself, or a disk that wraps it.
+/// The disk that a chunk directory is served from: the directory itself, or a disk that wraps it.
 #[derive(Debug)]
 pub(crate) struct RealDisk(Box<dyn Disk<File = File>>);
 

@@ -1,4 +1,4 @@
-//! The queue of a data directory's writer, and which requests share an fsync.
+//! The queue of a chunk directory's writer, and which requests share an fsync.
 
 use std::{
     collections::VecDeque,

@@ -1,4 +1,4 @@
-//! The node's chunks: its data directories as one.
+//! The node's chunks: its chunk directories as one.
 //!
 //! A chunk is in one directory. If that directory fails, another one may get the chunk too: reads take any good copy, and
 //! deletes remove all.
@@ -57,7 +57,7 @@ pub(crate) struct UnusableDir {
     pub(crate) why: String,
 }
 
-/// The node's data directories, at least one.
+/// The node's chunk directories, at least one.
 #[derive(Debug)]
 pub(crate) struct ChunkStore<D: Disk = RealDisk> {
     dirs: Arc<[Directory<D>]>,

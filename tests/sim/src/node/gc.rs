@@ -6,8 +6,8 @@ use vs_core::id::AssetId;
 use vsd_core::{
     cluster::MetaState,
     gc::{
-        collector::{GcPlanner, GcStep, SLICE_KEYS_MAX},
         needed::NodeRetention,
+        planner::{GcPlanner, GcStep, SLICE_KEYS_MAX},
     },
     meta::table::SettingName,
     storage::ChunkKey,
@@ -72,7 +72,7 @@ impl Node {
         let Ok((state, index)) = self.read_at().await else { return planner.abort_pass(self.kernel().now()) };
         let now = self.kernel().now();
         let answered = NodeRetention::new(state.view(), self.id)
-            .and_then(|keeper| planner.apply_desired_chunks(index, |asset| keeper.desired_chunks(asset), now));
+            .and_then(|keeper| planner.apply_needed_chunks(index, |asset| keeper.needed_chunks(asset), now));
         if answered.is_err() {
             planner.abort_pass(now);
         }

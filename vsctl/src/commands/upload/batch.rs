@@ -1,7 +1,8 @@
 //! Uploads several files with the same options.
 
 use std::{
-    fs::File,
+    collections::HashSet,
+    fs::{self, File},
     io::Write,
     path::PathBuf,
     sync::{
@@ -11,7 +12,7 @@ use std::{
 };
 
 use futures::{StreamExt, stream};
-use vs_client::cli::{OutputFormat, print_failure};
+use vs_client::cli::{OutputFormat, config_file, print_failure};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
@@ -22,7 +23,7 @@ use super::{
     files::{Input, InputResult},
     one_file::{DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
     options::{OnDuplicate, Redundancy, VideoOptions},
-    resume::delete_finished,
+    resume::{delete_finished, records_of_other_clusters},
     source::FileSource,
 };
 use crate::{
@@ -84,6 +85,7 @@ struct BatchResult {
 
 impl Batch {
     pub(crate) async fn run(&self, inputs: Vec<InputResult>, app: &App) -> anyhow::Result<Exit> {
+        self.check_same_cluster(&inputs, app)?;
         let reporter = app.progress_reporter();
         let total = inputs.len();
         let stop = AtomicBool::new(false);
@@ -128,6 +130,26 @@ impl Batch {
             app.print_message(&self.summary(&result, total));
         }
         self.exit_code(result, total)
+    }
+
+    /// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
+    fn check_same_cluster(&self, inputs: &[InputResult], app: &App) -> Result<(), Failure> {
+        let (Ok(dir), Ok(now)) = (config_file::state_dir(), self.transfer.cluster.parse()) else { return Ok(()) };
+        let path = |input: &Input| if let Input::File(path) = input { path.canonicalize().ok() } else { None };
+        let paths: HashSet<_> = inputs.iter().flatten().filter_map(path).collect();
+        for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value) {
+            let Some(cluster) = record.cluster.filter(|_| paths.contains(&record.path)) else { continue };
+            if self.transfer.resumable {
+                return Err(Failure::new(
+                    ErrorCode::OtherCluster,
+                    "another library answers than the one that this upload began in",
+                )
+                .because(format!("it began in cluster {cluster}; was the node started with an empty data directory?"))
+                .hint(format!("to upload into the new one: `{} --no-resume`", command_line_without("--no-resume"))));
+            }
+            let _ = fs::remove_file(file);
+        }
+        Ok(())
     }
 
     /// How many files ended how, and each that was skipped or failed with its reason.

@@ -125,7 +125,10 @@ fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => rest.to_vec(),
     };
     let lines = bytes.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
-    lines.filter(|line| !line.is_empty()).map(|line| PathBuf::from(OsString::from_vec(line.to_vec()))).collect()
+    let path = |line: &[u8]| PathBuf::from(OsString::from_vec(line.to_vec()));
+    // spaces at the end belong to the name only if there is such a file
+    let trimmed = |line: &[u8]| path(if path(line).exists() { line } else { line.trim_ascii_end() });
+    lines.map(trimmed).filter(|path| !path.as_os_str().is_empty()).collect()
 }
 
 /// Regular files in a folder and its subfolders, without hidden ones and linked folders.
@@ -184,7 +187,7 @@ mod tests {
 
     #[test]
     fn lists_are_read_as_editors_save_them() {
-        let text = "\u{feff}é.mp4\r\n\r\nb c.mkv";
+        let text = "\u{feff}é.mp4 \r\n \r\nb c.mkv";
         for saved in [text.into(), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()] {
             assert_eq!(paths_in_list(&saved), ["é.mp4", "b c.mkv"].map(PathBuf::from));
         }

@@ -1,6 +1,6 @@
 //! Uploads one file.
 
-use std::{fs, io, path::PathBuf, time::Duration};
+use std::{io, path::PathBuf, time::Duration};
 
 use vs_client::cli::config_file;
 use vs_core::{
@@ -14,7 +14,7 @@ use super::{
     files::Input,
     limits::{RateLimiter, RetryBudget},
     options::{VideoOptions, WaitUntil},
-    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, record_of_other_cluster},
+    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload},
     send::{Source, Uploader, session_failure},
     source::{FileSource, StreamSource},
 };
@@ -114,18 +114,20 @@ async fn upload_input(
         cluster,
         endpoints,
         sending_time: Duration::ZERO,
+        sha256: None,
     };
     let (mut resume_file, mut record) = (None, None);
     if let Source::File(file) = &source {
         options = options.for_file(&file.path, &transfer.roots);
         new_record.path = file.path.canonicalize().unwrap_or_default();
-        check_same_cluster(&new_record, transfer.resumable)?;
+
         outcome.bytes = file.version.size;
         known_hash = file.hash_if_short().await?;
         outcome.sha256 = known_hash.map(|hash| hash.to_string());
         if transfer.resumable {
             resume_file = open_resume_file(file, transfer);
             record = resume_file.as_mut().and_then(ResumeFile::read);
+            known_hash = known_hash.or(record.as_ref().and_then(|record| record.sha256));
         }
     }
     let upload = transfer.session.or(record.as_ref().map(|record| record.upload)).unwrap_or(new_record.upload);
@@ -171,19 +173,6 @@ async fn upload_input(
         }
     }
     result.map_err(|failure| with_resume_hint(failure, input, transfer))
-}
-
-/// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
-fn check_same_cluster(record: &ResumeRecord, is_resuming: bool) -> Result<(), Failure> {
-    let found = config_file::state_dir().ok().and_then(|dir| record_of_other_cluster(&dir, record));
-    let Some((file, cluster)) = found else { return Ok(()) };
-    if !is_resuming {
-        let _ = fs::remove_file(file);
-        return Ok(());
-    }
-    Err(Failure::new(ErrorCode::OtherCluster, "another library answers than the one that this upload began in")
-        .because(format!("it began in cluster {cluster}; was the node started with an empty data directory?"))
-        .hint(format!("to upload into the new one: `{} --no-resume`", command_line_without("--no-resume"))))
 }
 
 /// Opens the resume record for this file, command and cluster.

@@ -54,6 +54,9 @@ pub(crate) struct ResumeRecord {
     /// About how long it took to send the bytes that the session has.
     #[serde(default)]
     pub(crate) sending_time: Duration,
+    /// Of a file that is uploaded. By it the cluster knows the file after it has forgotten the session.
+    #[serde(default)]
+    pub(crate) sha256: Option<Hash>,
 }
 
 /// The file of a record, locked while this value exists.
@@ -115,16 +118,20 @@ impl ResumeFile {
     }
 }
 
-/// A record of an unfinished upload of this file to the same endpoints, when another cluster answered there.
-pub(crate) fn record_of_other_cluster(state_dir: &Path, new: &ResumeRecord) -> Option<(PathBuf, ClusterId)> {
-    let now = new.cluster?;
-    fs::read_dir(state_dir.join("uploads")).ok()?.flatten().find_map(|file| {
-        let old: ResumeRecord = serde_json::from_slice(&fs::read(file.path()).ok()?).ok()?;
-        let cluster = old
-            .cluster
-            .filter(|cluster| *cluster != now && (&old.path, &old.endpoints) == (&new.path, &new.endpoints))?;
-        Some((file.path(), cluster))
-    })
+/// Records of interrupted commands to these endpoints, when another cluster than `now` answered there.
+pub(crate) fn records_of_other_clusters(
+    state_dir: &Path,
+    now: ClusterId,
+    endpoints: &[String],
+) -> Vec<(PathBuf, ResumeRecord)> {
+    let folder = state_dir.join("uploads");
+    let files = [folder.join(FINISHED), folder].into_iter().flat_map(fs::read_dir).flatten().flatten();
+    files
+        .filter_map(|file| {
+            Some((file.path(), serde_json::from_slice::<ResumeRecord>(&fs::read(file.path()).ok()?).ok()?))
+        })
+        .filter(|(_, record)| record.cluster.is_some_and(|cluster| cluster != now) && record.endpoints == endpoints)
+        .collect()
 }
 
 /// Deletes the records of a command that has ended, and those of commands that were never resumed.
@@ -167,6 +174,7 @@ mod tests {
         let video = Path::new("/videos/a.mp4");
         let record = ResumeRecord {
             sending_time: Duration::ZERO,
+            sha256: None,
             cluster: None,
             endpoints: Vec::new(),
             upload: UploadId::from_random([7; 16]),

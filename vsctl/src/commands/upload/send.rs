@@ -85,8 +85,11 @@ impl Uploader<'_> {
         let result = self.send_and_watch(wait).await;
         let is_over = match &result {
             // once all bytes are sent, the cluster finishes the upload itself
-            Ok(_) if self.is_alone => true,
-            Ok(_) => {
+            Ok(session) if self.is_alone || session_failure(session).is_some() => true,
+            Ok(session) => {
+                if let Some((_, record)) = &mut self.resume_file {
+                    record.sha256 = vs_wire::hash_from_wire(&session.sha256).ok();
+                }
                 self.save_resume_record("");
                 false
             }
@@ -115,6 +118,7 @@ impl Uploader<'_> {
     /// whether it did: the next attempt begins a new session on the node that answers.
     async fn leave_lost_host(&mut self, session: &v1::Session) -> bool {
         let waited = self.host_lost_at.get_or_insert_with(Instant::now).elapsed();
+        let waited = waited.max(self.host_silence(session).await.unwrap_or_default());
         // acknowledged bytes of standard input cannot be read again
         let has_all_bytes = matches!(self.source, Source::File(_)) || self.sending_time.is_zero();
         if !self.may_start_over || !has_all_bytes {
@@ -142,10 +146,18 @@ impl Uploader<'_> {
         {
             return false;
         }
-        let nodes = self.call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default())).await;
-        nodes.is_ok_and(|nodes| {
-            nodes.items.iter().any(|node| node.id == session.node && !NodeState::from_name(&node.state).is_up())
-        })
+        self.host_silence(session).await.is_some()
+    }
+
+    /// For how long the cluster has not heard the node with the bytes: none if it is up, for ever if it was removed.
+    async fn host_silence(&self, session: &v1::Session) -> Option<Duration> {
+        let nodes =
+            self.call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default())).await.ok()?;
+        let host = nodes
+            .items
+            .into_iter()
+            .find(|node| node.id == session.node && !NodeState::from_name(&node.state).is_up())?;
+        Some(if host.state == "out" { Duration::MAX } else { Duration::from_millis(host.heard_ms.unwrap_or(0)) })
     }
 
     async fn send_with_retries(&mut self) -> Result<v1::Session, Failure> {
@@ -200,6 +212,16 @@ impl Uploader<'_> {
                 let what = format!("{}; `--no-resume` starts over on another node", unreachable.what);
                 Err(if self.sending_time > RECORD_INTERVAL { Failure { what, ..unreachable } } else { unreachable })
             }
+            // its address is that of another node now
+            (Err(failure), None) if failure.code == ErrorCode::Conflict => {
+                let has_left =
+                    self.host_silence(&session).await == Some(Duration::MAX) && self.leave_lost_host(&session).await;
+                Err(if has_left {
+                    Failure::new(ErrorCode::Unreachable, "the node with the bytes was removed")
+                } else {
+                    failure
+                })
+            }
             // a frozen node, or a proxy in front of a dead one, accepts connections
             (Err(failure), None)
                 if failure.code == ErrorCode::Unreachable && answering.addr() != self.client.addr() =>
@@ -252,7 +274,9 @@ impl Uploader<'_> {
                 let request = v1::GetVideoRequest { video: session.video.clone(), ..v1::GetVideoRequest::default() };
                 let get = |client: Client, request| async move { client.meta().get_video(request).await };
                 match self.app.query("GetVideo", request, get).await {
-                    Ok(detail) => Ok(detail.video.is_none_or(|video| video.status() == v1::VideoStatus::Trashed)),
+                    Ok(detail) => {
+                        Ok(detail.video.is_none_or(|video| video.damaged || video.status() == v1::VideoStatus::Trashed))
+                    }
                     Err(failure) if failure.code == ErrorCode::NotFound => Ok(true),
                     Err(failure) => Err(failure),
                 }

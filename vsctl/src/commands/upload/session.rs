@@ -1,9 +1,10 @@
 //! `vsctl session …`: lists, resumes and cancels uploads.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, time::Duration};
 
 use clap::{Args, Subcommand};
 use clap_complete::{ArgValueCompleter, PathCompleter};
+use futures::future::join_all;
 use vs_client::{cli::OutputFormat, connect::Client};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -99,12 +100,28 @@ pub(crate) async fn run(command: SessionCommand, app: &App) -> anyhow::Result<Ex
 
 async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     SESSIONS.check(&app.style)?;
-    let rows: Vec<_> = fetch_sessions(args.all, app).await?.iter().map(SessionRow::new).collect();
+    let sessions = fetch_sessions(args.all, app).await?.into_iter().map(|session| with_progress(session, app));
+    let rows: Vec<_> = join_all(sessions).await.iter().map(SessionRow::new).collect();
     output::list(&app.style, &SESSIONS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
         app.print_message("no uploads in flight");
     }
     Ok(Exit::Ok)
+}
+
+/// Only the node that receives an upload knows how many bytes it has.
+async fn with_progress(session: v1::Session, app: &App) -> v1::Session {
+    const HOST_TIMEOUT: Duration = Duration::from_secs(1);
+    if session.state() != v1::SessionState::Receiving || session.durable_offset > 0 {
+        return session;
+    }
+    let ask_host = async {
+        let host = app.connect_to(std::slice::from_ref(&session.node_addr)).await.ok()?;
+        let states = host.upload().watch(v1::WatchRequest { upload: session.upload.clone() }).await.ok()?;
+        states.into_inner().message().await.ok()?
+    };
+    let of_host = tokio::time::timeout(HOST_TIMEOUT, ask_host).await.ok().flatten();
+    v1::Session { durable_offset: of_host.map_or(0, |of_host| of_host.durable_offset), ..session }
 }
 
 async fn fetch_sessions(include_finished: bool, app: &App) -> Result<Vec<v1::Session>, Failure> {

@@ -28,7 +28,7 @@ pub struct ClusterNode {
     pub disk_available_bytes: Option<u64>,
     /// Damaged replicas that are not repaired yet.
     pub damaged: u64,
-    /// Changes whenever a change of the data directories may have lost replicas.
+    /// Changes whenever a change of the chunk directories may have lost replicas.
     pub dirs_generation: u64,
     /// How long the current leader has waited for a heartbeat, if that is known.
     pub heartbeat_age_ms: Option<u64>,

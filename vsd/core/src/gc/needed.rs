@@ -27,7 +27,7 @@ use crate::meta::{
 
 /// What a node needs of one asset.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DesiredChunks {
+pub enum NeededChunks {
     All,
     Nothing,
     /// The id of the asset was not allocated yet.
@@ -68,26 +68,26 @@ impl<'a> NodeRetention<'a> {
 
     /// # Errors
     /// When the tables cannot be read, or lack what a live asset needs: then nothing may be deleted.
-    pub fn desired_chunks(&self, id: AssetId) -> Result<DesiredChunks, TableError> {
+    pub fn needed_chunks(&self, id: AssetId) -> Result<NeededChunks, TableError> {
         let Some(asset) = self.view.asset(id)? else {
             return Ok(match self.view.asset_id_state(id)? {
                 AssetIdState::Dead => desired_of_dead_asset(),
-                AssetIdState::Unallocated => DesiredChunks::Unallocated,
-                AssetIdState::Open | AssetIdState::Live | AssetIdState::Unknown => DesiredChunks::All,
+                AssetIdState::Unallocated => NeededChunks::Unallocated,
+                AssetIdState::Open | AssetIdState::Live | AssetIdState::Unknown => NeededChunks::All,
             });
         };
         match asset.state {
             AssetState::Dead => Ok(desired_of_dead_asset()),
-            AssetState::Live if self.has_exact_list(&asset) => self.exact_list(&asset).map(DesiredChunks::Only),
-            AssetState::Open | AssetState::Live => Ok(DesiredChunks::All),
+            AssetState::Live if self.has_exact_list(&asset) => self.exact_list(&asset).map(NeededChunks::Only),
+            AssetState::Open | AssetState::Live => Ok(NeededChunks::All),
         }
     }
 
     /// Whether the needed chunks of a live asset can be listed.
     fn has_exact_list(&self, asset: &AssetRecord) -> bool {
         let is_pending = asset.pending.is_some() && !injected!(GcIgnoresPending);
-        let is_written = is_pending || asset.status == IngestStatus::Processing;
-        !is_written && asset.placement_epoch >= self.epoch_min
+        let is_being_written = is_pending || asset.status == IngestStatus::Processing;
+        !is_being_written && asset.placement_epoch >= self.epoch_min
     }
 
     fn exact_list(&self, asset: &AssetRecord) -> Result<BTreeSet<ChunkHash>, TableError> {
@@ -117,6 +117,6 @@ impl<'a> NodeRetention<'a> {
     }
 }
 
-fn desired_of_dead_asset() -> DesiredChunks {
-    if injected!(DeadAssetKept) { DesiredChunks::All } else { DesiredChunks::Nothing }
+fn desired_of_dead_asset() -> NeededChunks {
+    if injected!(DeadAssetKept) { NeededChunks::All } else { NeededChunks::Nothing }
 }

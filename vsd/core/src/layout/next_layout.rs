@@ -63,7 +63,7 @@ pub enum NextLayout {
 pub struct LayoutPlanner {
     /// The nodes of the next layout, and since when they are wanted.
     pending_nodes: Option<(Vec<LayoutNode>, Duration)>,
-    /// Nodes without a writable data directory, and since when.
+    /// Nodes without a writable chunk directory, and since when.
     unusable_since: HashMap<NodeId, Duration>,
     idle: IdleTracker,
     widths: Option<(BTreeMap<usize, u64>, Duration)>,

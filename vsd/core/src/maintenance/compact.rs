@@ -43,7 +43,7 @@ pub(crate) struct CompactionCheckpoint {
     last: Option<CompactionReport>,
 }
 
-/// Compaction of one data directory.
+/// Compaction of one chunk directory.
 #[derive(Clone, Debug)]
 pub(crate) struct CompactionScheduler {
     config: CompactionConfig,

@@ -1,4 +1,4 @@
-//! Maintenance of one data directory: schedules scrubbing and compaction, limits their rate and reports progress.
+//! Maintenance of one chunk directory: schedules scrubbing and compaction, limits their rate and reports progress.
 //!
 //! Invariants:
 //! - Time is monotonic. The wall clock is only displayed, and tells how long the process was away: if it jumps, one

@@ -110,7 +110,7 @@ pub(crate) struct ScrubCheckpoint {
     last: Option<ScrubReport>,
 }
 
-/// Scrubbing of one data directory.
+/// Scrubbing of one chunk directory.
 #[derive(Clone, Debug)]
 pub(crate) struct ScrubScheduler {
     config: ScrubConfig,

@@ -1,4 +1,4 @@
-//! Maintenance state of one data directory: what is running, what is next, and its status.
+//! Maintenance state of one chunk directory: what is running, what is next, and its status.
 //!
 //! Invariants:
 //! - Scrubbing and compaction take turns when both are due, each at its own rate.

@@ -1,4 +1,4 @@
-//! Scrubs and compacts the chunks of one data directory. Runs in a thread of the daemon or in the simulator.
+//! Scrubs and compacts the chunks of one chunk directory. Runs in a thread of the daemon or in the simulator.
 //!
 //! Invariants:
 //! - Moves go through the directory's writer in small batches, so that a PUT waits for little more than its own fsync.
@@ -33,7 +33,7 @@ const KEY_BATCH: usize = 256;
 /// The most damaged chunks that are remembered across a restart and reported.
 const DAMAGED_MAX: usize = 1_000;
 
-/// What maintenance needs from the owner of a data directory. Implementations make no decisions.
+/// What maintenance needs from the owner of a chunk directory. Implementations make no decisions.
 pub trait MaintenanceHost: Send + Sync {
     type Disk: Disk + 'static;
 

@@ -45,7 +45,7 @@ pub enum Command {
         node: NodeSpec,
         dirs: Vec<DirSpec>,
     },
-    /// A node reports its address, roles and data directories. New directories get an id, absent ones become missing.
+    /// A node reports its address, roles and chunk directories. New directories get an id, absent ones become missing.
     NodeUpdate {
         node: NodeId,
         spec: NodeSpec,

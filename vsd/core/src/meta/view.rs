@@ -269,7 +269,7 @@ impl<'a> View<'a> {
         self.list::<Nodes>(after, limit)
     }
 
-    /// Data directories of all nodes.
+    /// Chunk directories of all nodes.
     pub fn dirs(&self, after: Option<DirId>, limit: u32) -> Read<Vec<DirRecord>> {
         self.list::<Dirs>(after, limit)
     }

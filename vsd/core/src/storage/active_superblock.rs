@@ -84,12 +84,12 @@ impl<F> ActiveSuperblock<F> {
     pub(crate) fn new(SpareSuperblock { superblock, reserve_bytes, .. }: SpareSuperblock<F>) -> Self {
         Self {
             allocated_to: reserve_bytes,
-            ..Self::found(superblock, Vec::new(), RECORDS_START, RecoveredDamage::default())
+            ..Self::recovered(superblock, Vec::new(), RECORDS_START, RecoveredDamage::default())
         }
     }
 
     /// A recovered file, to be sealed at `end`.
-    pub(crate) fn found(
+    pub(crate) fn recovered(
         superblock: Arc<Superblock<F>>,
         entries: Vec<FooterEntry>,
         end: u64,

@@ -1,4 +1,4 @@
-//! The data directories of a node: which one stores a new chunk, their health, and the state of a chunk over all of
+//! The chunk directories of a node: which one stores a new chunk, their health, and the state of a chunk over all of
 //! them.
 //!
 //! Rendezvous hashing weighted by capacity selects the directory, so all fill at the same rate and a new one takes its

@@ -1,4 +1,4 @@
-//! The single writer of a data directory.
+//! The single writer of a chunk directory.
 //!
 //! A batch of changes is appended, synced once, then published and answered. After a failed write nothing is published
 //! and its blocks are freed. A failed fsync ends all writes and discards the batch. A footer that cannot be written is

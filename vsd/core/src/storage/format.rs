@@ -21,7 +21,7 @@
 //! | 0 | 8 | magic `VSSUPERB` |
 //! | 8 | 4 | format version |
 //! | 12 | 4 | number of the superblock |
-//! | 16 | 8 | id of the data directory |
+//! | 16 | 8 | id of the chunk directory |
 //! | 24 | 16 | salt, random |
 //! | 40 | 4052 | reserved |
 //! | 4092 | 4 | CRC-32C of the bytes before |

@@ -1,4 +1,4 @@
-//! Checks all superblocks of a data directory, and repairs what is unambiguous.
+//! Checks all superblocks of a chunk directory, and repairs what is unambiguous.
 //!
 //! Invariants:
 //! - [`check`] writes nothing.

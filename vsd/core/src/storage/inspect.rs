@@ -315,7 +315,7 @@ pub fn find_records<D: Disk>(
 /// Sequence, superblock and offset. The highest is the newest record.
 pub type RecordVersion = (u64, u32, u64);
 
-/// The versions of the newest records of the `wanted` chunks in the data directory `dir`, by key. Ignores what is
+/// The versions of the newest records of the `wanted` chunks in the chunk directory `dir`, by key. Ignores what is
 /// unreadable.
 ///
 /// # Errors

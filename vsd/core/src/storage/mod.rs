@@ -1,4 +1,4 @@
-//! The storage engine of a data directory, which stores chunks in append-only superblocks.
+//! The storage engine of a chunk directory, which stores chunks in append-only superblocks.
 //!
 //! [`Engine`](engine::Engine) is the single writer. [`EngineReader`](reader::EngineReader) is cloned for each reader
 //! and never waits for an fsync. Both access files through the trait [`Disk`](disk::Disk), so tests run the same engine

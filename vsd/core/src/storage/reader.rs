@@ -1,4 +1,4 @@
-//! Read access to a data directory, in parallel to its single writer.
+//! Read access to a chunk directory, in parallel to its single writer.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -246,7 +246,7 @@ pub struct Location {
     pub sequence: u64,
 }
 
-/// Statistics of a data directory.
+/// Statistics of a chunk directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stats {
     pub chunks: u64,

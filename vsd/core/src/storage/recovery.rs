@@ -1,4 +1,4 @@
-//! Opens a data directory after a crash or a shutdown.
+//! Opens a chunk directory after a crash or a shutdown.
 //!
 //! Unsealed files are synced before they are served, because what is only in the page cache may be lost in the next
 //! power cut. They are then sealed at their end, and writes continue in a new superblock, so nothing is overwritten.
@@ -341,7 +341,8 @@ fn seal_recovered<D: Disk>(
         }
         findings.push(RecoveryFinding::Quarantined { superblock: number, offset: range.start, bytes, chunk });
     }
-    let mut tail = ActiveSuperblock::found(superblock, entries, end, RecoveredDamage { quarantined_bytes, durable_to });
+    let mut tail =
+        ActiveSuperblock::recovered(superblock, entries, end, RecoveredDamage { quarantined_bytes, durable_to });
     let sealed = match obstacle.or_else(|| shared.read_only_reason().map(|_| "an fsync failed")) {
         Some(why) => Err((why.to_owned(), false)),
         None => tail.seal(shared).map_err(|error| (error.to_string(), is_full(&error))),

@@ -122,7 +122,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
                 sim.run(Command::PartPut { asset: id, version, ballot, part: part.encode().0 });
             }
             let keeper = NodeRetention::new(sim.view(), NodeId(1)).expect("readable");
-            assert_eq!(keeper.desired_chunks(id), Ok(DesiredChunks::All), "nothing goes while it is written");
+            assert_eq!(keeper.needed_chunks(id), Ok(NeededChunks::All), "nothing goes while it is written");
             let commit = Command::VersionCommit { asset: id, version, tracks, term: LeaderTerm::new(0, NodeId(0)) };
             assert_eq!(sim.run(commit), Response::Done);
         }
@@ -172,14 +172,14 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 60, ..ProptestConfig::default() })]
 
     #[test]
-    fn desired_chunks_match_the_reference_rule(history in history()) {
+    fn needed_chunks_match_the_reference_rule(history in history()) {
         let mut sim = TestMeta::new();
         let id = live(&mut sim, &history);
         let (view, asset) = (sim.view(), sim.asset(id));
         let chunks = all_chunks(view, &asset);
         for node in (1..=NODES).map(NodeId) {
             let named = chunks.iter().copied().filter(|chunk| is_wanted(view, &asset, node, chunk)).collect();
-            prop_assert_eq!(NodeRetention::new(view, node).expect("readable").desired_chunks(id), Ok(DesiredChunks::Only(named)));
+            prop_assert_eq!(NodeRetention::new(view, node).expect("readable").needed_chunks(id), Ok(NeededChunks::Only(named)));
         }
     }
 }
@@ -188,20 +188,20 @@ proptest! {
 fn open_assets_are_kept_and_dead_ones_are_not() {
     let mut sim = TestMeta::new();
     let desired =
-        |sim: &TestMeta, asset| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
+        |sim: &TestMeta, asset| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset);
     let asset = sim.open(begin(1));
-    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::All), "open");
+    assert_eq!(desired(&sim, asset), Ok(NeededChunks::All), "open");
     sim.store_original(1, asset, Ballot(1), 1);
-    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::All), "processing");
+    assert_eq!(desired(&sim, asset), Ok(NeededChunks::All), "processing");
     sim.commit(1, asset, Ballot(1), 1);
-    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    assert_eq!(desired(&sim, asset), Ok(NeededChunks::Only([Hash::of(&[1; 10])].into())));
     let elsewhere = NodeRetention::new(sim.view(), NodeId(2)).expect("readable");
-    assert_eq!(elsewhere.desired_chunks(asset), Ok(DesiredChunks::Only(BTreeSet::new())));
-    assert_eq!(desired(&sim, asset.next()), Ok(DesiredChunks::Unallocated));
+    assert_eq!(elsewhere.needed_chunks(asset), Ok(NeededChunks::Only(BTreeSet::new())));
+    assert_eq!(desired(&sim, asset.next()), Ok(NeededChunks::Unallocated));
     sim.run(Command::VideoPurge { video: video_id(1) });
-    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Nothing));
+    assert_eq!(desired(&sim, asset), Ok(NeededChunks::Nothing));
     sim.housekeep(9);
-    assert_eq!(desired(&sim, asset), Ok(DesiredChunks::Nothing), "for ever");
+    assert_eq!(desired(&sim, asset), Ok(NeededChunks::Nothing), "for ever");
 }
 
 #[test]
@@ -212,14 +212,14 @@ fn after_lost_log_entries_everything_is_kept_until_placed_again() {
     begin_incarnation(&mut txn, 1).expect("bootstrapped");
     let writes = txn.into_writes();
     sim.tables.write(writes);
-    let desired = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset);
-    assert_eq!(desired(&sim), Ok(DesiredChunks::All));
+    let desired = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset);
+    assert_eq!(desired(&sim), Ok(NeededChunks::All));
     let epoch = sim.view().current_epoch().expect("readable").expect("bootstrapped");
     assert_eq!(
         sim.run(Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) }),
         Response::Done
     );
-    assert_eq!(desired(&sim), Ok(DesiredChunks::Only([Hash::of(&[1; 10])].into())));
+    assert_eq!(desired(&sim), Ok(NeededChunks::Only([Hash::of(&[1; 10])].into())));
 }
 
 #[test]
@@ -229,5 +229,5 @@ fn missing_manifest_part_is_an_error() {
     let (key, _) = sim.tables.iter().find(|(key, _)| key[0] == 0x21).expect("there is one");
     let key = key.to_vec();
     sim.tables.write([(key, None)]);
-    assert!(NodeRetention::new(sim.view(), NodeId(1)).expect("readable").desired_chunks(asset).is_err());
+    assert!(NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset).is_err());
 }

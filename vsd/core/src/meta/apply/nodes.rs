@@ -1,4 +1,4 @@
-//! Nodes: how they join, change and are removed, and the data directories that they report.
+//! Nodes: how they join, change and are removed, and the chunk directories that they report.
 
 use uuid::Uuid;
 use vs_core::{
@@ -21,7 +21,7 @@ use crate::meta::table::{
     uploads::REASON_CHARS_MAX,
 };
 
-/// Longest path of a data directory, in characters.
+/// Longest path of a chunk directory, in characters.
 const PATH_CHARS_MAX: usize = 4_096;
 
 impl ApplyContext<'_, '_> {

@@ -1,4 +1,4 @@
-//! Data directories of nodes. A wiped disk is a new directory. After a failed fsync a directory stays read-only until
+//! Chunk directories of nodes. A wiped disk is a new directory. After a failed fsync a directory stays read-only until
 //! it was checked and repaired, also across restarts (DSK-1).
 
 use serde::{Deserialize, Serialize};
@@ -10,10 +10,10 @@ use crate::meta::{
     table_def::{TableDef, page},
 };
 
-/// Most data directories of a node.
+/// Most chunk directories of a node.
 pub const DIRS_MAX: usize = 64;
 
-/// A data directory, as reported by its node.
+/// A chunk directory, as reported by its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DirSpec {
     /// Drawn when the directory was formatted, and stored in it: a replaced disk has another one.

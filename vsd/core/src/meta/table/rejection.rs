@@ -81,7 +81,7 @@ reasons! {
     LayoutRepeatsNode { node: NodeId } = Invalid, "the layout lists {node} twice";
     NoStorageRole { node: NodeId } = Conflict, "{node} does not have the storage role";
 
-    // nodes and their data directories
+    // nodes and their chunk directories
     NoNode { node: NodeId } = NotFound, "no node {node}";
     NodeRemoved { node: NodeId } = Conflict, "{node} was removed";
     NodeReplaced { node: NodeId, by: NodeId } = Conflict, "{node} has already rejoined as {by}";

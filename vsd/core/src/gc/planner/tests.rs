@@ -14,25 +14,25 @@ fn key(nth: usize) -> ChunkKey {
     ChunkKey { hash: Hash::of(&[u8::try_from(nth).expect("small")]), asset: AssetId(nth as u64 % ASSETS) }
 }
 
-fn unallocated(_: AssetId) -> Result<DesiredChunks, ()> {
-    Ok(DesiredChunks::Unallocated)
+fn unallocated(_: AssetId) -> Result<NeededChunks, ()> {
+    Ok(NeededChunks::Unallocated)
 }
 
 /// What an asset may need; `bits` select chunks.
-fn desired(kind: u8, bits: u8) -> DesiredChunks {
+fn desired(kind: u8, bits: u8) -> NeededChunks {
     let named = || (0..KEYS).filter(|nth| bits & (1 << nth) != 0).map(|nth| key(nth).hash).collect();
     match kind % 4 {
-        0 => DesiredChunks::All,
-        1 => DesiredChunks::Nothing,
-        _ => DesiredChunks::Only(named()),
+        0 => NeededChunks::All,
+        1 => NeededChunks::Nothing,
+        _ => NeededChunks::Only(named()),
     }
 }
 
-fn is_desired(desired: &DesiredChunks, key: &ChunkKey) -> bool {
+fn is_desired(desired: &NeededChunks, key: &ChunkKey) -> bool {
     match desired {
-        DesiredChunks::All => true,
-        DesiredChunks::Nothing | DesiredChunks::Unallocated => false,
-        DesiredChunks::Only(named) => named.contains(&key.hash),
+        NeededChunks::All => true,
+        NeededChunks::Nothing | NeededChunks::Unallocated => false,
+        NeededChunks::Only(named) => named.contains(&key.hash),
     }
 }
 
@@ -90,7 +90,7 @@ enum Queued {
 /// One node, the log and the senders.
 struct GcSimulation {
     /// What is needed here after each log entry.
-    log: Vec<BTreeMap<AssetId, DesiredChunks>>,
+    log: Vec<BTreeMap<AssetId, NeededChunks>>,
     /// PUTs in flight.
     sent: Vec<(ChunkKey, u64)>,
     checks: Vec<(ChunkKey, u64, BTreeSet<DeleteBatchId>)>,
@@ -111,7 +111,7 @@ struct GcSimulation {
 impl GcSimulation {
     fn new() -> Self {
         Self {
-            log: vec![(0..ASSETS).map(|asset| (AssetId(asset), DesiredChunks::All)).collect()],
+            log: vec![(0..ASSETS).map(|asset| (AssetId(asset), NeededChunks::All)).collect()],
             sent: Vec::new(),
             checks: Vec::new(),
             queue: VecDeque::new(),
@@ -217,7 +217,7 @@ impl GcSimulation {
             let state = self.log[usize::try_from(read).expect("small")].clone();
             let index = query_index + (read - query_index) / 2;
             let answer = |asset| Ok::<_, ()>(state[&asset].clone());
-            return self.gc.apply_desired_chunks(index, answer, self.now).expect("answered");
+            return self.gc.apply_needed_chunks(index, answer, self.now).expect("answered");
         }
         match self.gc.next_step(self.now, DELAY) {
             GcStep::Wait(_) => self.keep(),
@@ -280,7 +280,7 @@ fn idle_delay_after_a_stalled_pass_is_bounded() {
     assert_eq!(gc.next_step(began, DELAY), GcStep::List { after: None });
     gc.add_listed(&[key(0)], began);
     let woke = began + Duration::from_secs(100 * 3_600);
-    gc.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::All), woke).expect("answered");
+    gc.apply_needed_chunks(1, |_| Ok::<_, ()>(NeededChunks::All), woke).expect("answered");
     assert_eq!(gc.next_step(woke, DELAY), GcStep::Wait(IDLE_DELAY_MAX));
 }
 
@@ -297,7 +297,7 @@ fn chunks_of_unallocated_assets_are_kept_for_a_day() {
             GcStep::List { .. } => gc.add_listed(&[key(0), key(1)], now),
             GcStep::QueryMetadata { assets } => {
                 tracked.extend(assets);
-                gc.apply_desired_chunks(1, unallocated, now).expect("answered");
+                gc.apply_needed_chunks(1, unallocated, now).expect("answered");
             }
             GcStep::Delete { mut keys, .. } => {
                 keys.sort_unstable();
@@ -318,11 +318,11 @@ fn pass_without_metadata_deletes_nothing_and_restarts() {
     let (mut gc, start) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
     assert_eq!(gc.next_step(start, DELAY), GcStep::List { after: None });
     gc.add_listed(&[key(0)], start);
-    gc.apply_desired_chunks(1, |_| Ok::<_, ()>(DesiredChunks::Nothing), start).expect("answered");
+    gc.apply_needed_chunks(1, |_| Ok::<_, ()>(NeededChunks::Nothing), start).expect("answered");
     assert_eq!(gc.next_step(start, DELAY), GcStep::Wait(DELAY));
     let later = start + DELAY;
     assert!(matches!(gc.next_step(later, DELAY), GcStep::QueryMetadata { .. }));
-    assert_eq!(gc.apply_desired_chunks(2, |_| Err("no quorum"), later), Err("no quorum"));
+    assert_eq!(gc.apply_needed_chunks(2, |_| Err("no quorum"), later), Err("no quorum"));
     assert!(gc.is_idle() && gc.tracked_assets().is_empty());
     assert_eq!(gc.next_step(later, DELAY), GcStep::Wait(IDLE_DELAY_MIN));
     assert_eq!(gc.next_step(later + IDLE_DELAY_MIN, DELAY), GcStep::List { after: None });
@@ -349,8 +349,8 @@ fn large_stores_are_scanned_in_slices_and_deleted_in_batches() {
                 index += 1;
                 // the last asset needs everything
                 let desired =
-                    |asset| Ok::<_, ()>(if asset == AssetId(6) { DesiredChunks::All } else { DesiredChunks::Nothing });
-                gc.apply_desired_chunks(index, desired, now).expect("answered");
+                    |asset| Ok::<_, ()>(if asset == AssetId(6) { NeededChunks::All } else { NeededChunks::Nothing });
+                gc.apply_needed_chunks(index, desired, now).expect("answered");
             }
             GcStep::Delete { keys, decided_at_index: decided_at } => {
                 assert!(!keys.is_empty() && keys.len() <= DELETE_BATCH_KEYS && decided_at == index);

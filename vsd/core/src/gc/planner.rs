@@ -1,6 +1,6 @@
 //! Garbage collection: decides which of its own chunks a node deletes.
 //!
-//! A pass lists all chunks of the node in slices. It tracks their assets ([`guard`](super::guard)) and asks the
+//! A pass lists all chunks of the node in slices. It tracks their assets ([`fence`](super::fence)) and asks the
 //! metadata which chunks are needed. Unneeded chunks are queried again after `drop.delay`. The delete carries the log
 //! index of the second answer.
 //!
@@ -21,7 +21,7 @@ use std::{
 
 use vs_core::{hash::ChunkHash, id::AssetId};
 
-use super::needed::DesiredChunks;
+use super::needed::NeededChunks;
 use crate::storage::chunk::ChunkKey;
 
 /// Chunks that are listed and queried at a time.
@@ -49,7 +49,7 @@ pub enum GcStep {
     List {
         after: Option<ChunkKey>,
     },
-    /// Track these assets, query the metadata, then call [`GcPlanner::apply_desired_chunks`].
+    /// Track these assets, query the metadata, then call [`GcPlanner::apply_needed_chunks`].
     QueryMetadata {
         assets: BTreeSet<AssetId>,
     },
@@ -165,10 +165,10 @@ impl GcPlanner {
     ///
     /// # Errors
     /// The first error of `desired`. It ends the pass.
-    pub fn apply_desired_chunks<E>(
+    pub fn apply_needed_chunks<E>(
         &mut self,
         index: u64,
-        mut desired: impl FnMut(AssetId) -> Result<DesiredChunks, E>,
+        mut desired: impl FnMut(AssetId) -> Result<NeededChunks, E>,
         now: Duration,
     ) -> Result<(), E> {
         let is_recheck = matches!(self.phase, Phase::Recheck);
@@ -226,15 +226,15 @@ impl GcPlanner {
     }
 
     /// Keeps in `hashes` what can be deleted.
-    fn retain_garbage(&mut self, asset: AssetId, hashes: &mut Vec<ChunkHash>, desired: &DesiredChunks, now: Duration) {
-        if *desired != DesiredChunks::Unallocated {
+    fn retain_garbage(&mut self, asset: AssetId, hashes: &mut Vec<ChunkHash>, desired: &NeededChunks, now: Duration) {
+        if *desired != NeededChunks::Unallocated {
             self.never_allocated.remove(&asset);
         }
         match desired {
-            DesiredChunks::All => hashes.clear(),
-            DesiredChunks::Nothing => {}
-            DesiredChunks::Only(needed) => hashes.retain(|hash| !needed.contains(hash)),
-            DesiredChunks::Unallocated => {
+            NeededChunks::All => hashes.clear(),
+            NeededChunks::Nothing => {}
+            NeededChunks::Only(needed) => hashes.retain(|hash| !needed.contains(hash)),
+            NeededChunks::Unallocated => {
                 let is_full = self.never_allocated.len() >= UNALLOCATED_ASSETS_MAX;
                 if is_full && !self.never_allocated.contains_key(&asset) {
                     return hashes.clear();
