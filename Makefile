@@ -47,7 +47,7 @@ install: need
 # the simulator's tests run optimised, in the build that `cargo sim` uses
 test: need
 	@$(CARGO) build --workspace --exclude vs-sim --bins --tests
-	@$(CARGO) test --workspace --exclude vs-sim --quiet
+	@$(CARGO) test --workspace --exclude vs-sim --quiet --no-fail-fast
 	@$(CARGO) test --package vs-sim --profile sim --features mutants --quiet
 	@$(CARGO) sim --mutant common --seeds 0..200
 	@$(MAKE) --no-print-directory lint

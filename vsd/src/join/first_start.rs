@@ -72,6 +72,6 @@ pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
 fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     let Some((cluster, node)) = owner_of_chunks(config) else { return Ok(()) };
     Err(Failure::new(ErrorCode::DataDir, format!("there is no node in {}", config.node.data_dir.display()))
-        .because(format!("the chunks in storage.dirs belong to {node} of cluster {cluster}; nothing was changed"))
+        .because(format!("the data in storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"))
         .hint("mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin HOST:PORT`"))
 }
