@@ -28,7 +28,10 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
     refused.fails(3, "VS-E0301").says(&[&format!("dirs = [{new:?}, {old:?}]")]);
 
     let _ = node.tools().shell(refused.after("move its data: ")).ok();
+    // the second file is the spare, which copying again would cut back to its header
     let _ = node.tools().shell(&format!("truncate -s 9000 {new:?}/*.vsb")).ok();
+    node.vsd(&["serve"]).fails(3, "VS-E0301").says(&["copy nothing"]);
+    fs::remove_file(new.join("00000002.vsb")).expect("the file is removed");
     let _ = node.tools().shell(node.vsd(&["serve"]).after("finish the copy: `")).ok();
     node.restart();
     fs::remove_dir_all(old).expect("the old folder is removed");

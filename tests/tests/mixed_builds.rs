@@ -43,13 +43,13 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
                 .says(&["revision 1"]);
         }
     }
-    let _ = cluster.tools(0).vsctl(&["node", "drain", "n3", "--no-wait"]).ok();
-    let _ = cluster.tools(0).vsctl(&["node", "undrain", "n3"]).ok();
+    let _ = cluster.tools(0).vsctl(&["repair", "pause"]).ok();
+    let _ = cluster.tools(0).vsctl(&["repair", "resume"]).ok();
 
     // an old node joins from the snapshot of a new one
     let _ = cluster.tools(0).vsctl(&["cluster", "snapshot"]).ok();
     let late = cluster.add_with(|_, node| node.set_program(old.join("vsd")));
-    old_vsctl(&cluster, late, "job ls --stale").ok().says(&["drain"]);
+    old_vsctl(&cluster, late, "job ls --all --stale").ok().says(&["repair"]);
 
     upgrade(&mut cluster, 1);
     cluster.tools(0).vsctl(&["status"]).ok().says(&["n3 runs an older vsd"]);

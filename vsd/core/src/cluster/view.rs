@@ -9,6 +9,8 @@ use vs_core::{
     state::NodeState,
 };
 
+use crate::storage::engine::BATCH_BYTES_MAX;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterView {
     pub leader: Option<NodeId>,
@@ -164,7 +166,12 @@ impl DiskUsage {
     #[must_use]
     pub fn limit_percent(self) -> u64 {
         let total = u128::from(self.total_bytes);
-        let percent = (u128::from(self.limit_bytes()) * 100 + total / 2).checked_div(total).unwrap_or(0);
+        // the last batch before a disk counts as full may go past the limit
+        let usual = self.usual_limit_bytes();
+        let is_overshoot = self.available_bytes() == 0
+            && (usual..=usual.saturating_add(BATCH_BYTES_MAX as u64)).contains(&self.used_bytes);
+        let limit = if is_overshoot { usual } else { self.limit_bytes() };
+        let percent = (u128::from(limit) * 100 + total / 2).checked_div(total).unwrap_or(0);
         u64::try_from(percent).unwrap_or(u64::MAX)
     }
 

@@ -9,7 +9,7 @@ use super::{
     table::{
         clients::Clients,
         events::{EventKind, Events},
-        jobs::{JobNote, Jobs},
+        jobs::Jobs,
         rejection::{Reason, Rejection},
         response::Response,
         uploads::{UploadEnd, UploadPhase, Uploads},
@@ -39,7 +39,8 @@ pub fn without_wording(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
         }),
         Jobs::TAG => edited::<Jobs>(value, |job| {
             job.description.clear();
-            job.log.iter_mut().for_each(|(_, note)| *note = JobNote::Text(String::new()));
+            // lines are merged by their wording, so even their number depends on it
+            job.log.clear();
         }),
         _ => None,
     }

@@ -33,6 +33,7 @@
 //! | `11` | [`table::videos`], by title | SHA-256 of the title, video | - |
 //! | `12` | [`table::videos`], by asset | asset, video | - |
 //! | `13` | [`table::videos`], by age | inverted log index and wall time, video | - |
+//! | `14` | [`table::videos`], by file name | SHA-256 of the name, video | - |
 //! | `20` | [`table::assets`] | asset | [`AssetRecord`](table::AssetRecord) |
 //! | `21` | [`table::parts`] | asset, version, ballot, track, number | the encoded part |
 //! | `22` | [`table::parts`], misplaced replicas | asset, chunk, node, handoff node or 0 | - |

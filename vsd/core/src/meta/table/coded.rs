@@ -1,7 +1,7 @@
 //! Codes with parameters, stored where command version 3 stored a sentence.
 //!
 //! A code is stored as a string of JSON, such as `{"no_node":{"node":2}}`, so that nodes of version 3 can decode it.
-//! The same as a map or a bare name, which some builds of version 3 wrote, is read too.
+//! One without parameters is stored as its bare name. A map, which some builds of version 3 wrote, is read too.
 
 /// Implements `Serialize` and `Deserialize` for an enum with `#[serde(remote = "Self")]` and a variant `Text`, which
 /// takes sentences and the codes of newer builds as they are.
@@ -15,7 +15,7 @@ macro_rules! stored_as_text {
                 let mut json = Vec::new();
                 Self::serialize(self, &mut serde_json::Serializer::new(&mut json))
                     .map_err(serde::ser::Error::custom)?;
-                serializer.serialize_str(&String::from_utf8_lossy(&json))
+                serializer.serialize_str(String::from_utf8_lossy(&json).trim_matches('"'))
             }
         }
 

@@ -223,6 +223,7 @@ mod tests {
     fn log_lines_of_other_builds_decode() {
         use vs_core::codec::decode;
         assert_eq!(decode(b"\x01\xa6paused"), Ok(JobNote::Paused));
+        assert_eq!(vs_core::codec::encode(&JobNote::Paused), b"\x01\xa6paused");
         assert_eq!(decode(b"\x01\xacjob j4 again"), Ok(JobNote::Text("job j4 again".to_owned())));
         let future = r#"{"future":{"node":2}}"#;
         assert_eq!(decode(&vs_core::codec::encode(&future)), Ok(JobNote::Text(future.to_owned())));
