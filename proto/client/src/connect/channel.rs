@@ -82,17 +82,13 @@ impl Client {
     /// `Unreachable`, with a line for each endpoint, when none does.
     pub async fn connect(endpoints: &[String], deadline: Duration) -> Result<Self, Failure> {
         // a frozen node accepts connections too, so where there is a choice it must also answer
-        let count = u32::try_from(endpoints.len()).unwrap_or(u32::MAX);
-        let pings = (count > 1).then(ChunkClient::new);
+        let pings = (endpoints.len() > 1).then(ChunkClient::new);
         let attempt = |(at, addr): (u32, String)| {
             let pings = pings.clone();
             async move {
                 sleep(STAGGER * at).await;
-                if let Some(pings) = pings
-                    && pings.ping(&addr, CONNECT_TIMEOUT).await.is_err()
-                {
-                    // a proxy in front of a dead node fails at once: the others go first
-                    sleep(STAGGER * (count - at)).await;
+                if let Some(pings) = pings {
+                    let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
                 }
                 let connected = Self::connect_one(&addr).await;
                 (addr, connected)

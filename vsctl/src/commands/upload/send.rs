@@ -165,13 +165,13 @@ impl Uploader<'_> {
             match self.attempt().await {
                 Ok(session) => return Ok(session),
                 Err(failure) if !self.has_begun && failure.code != ErrorCode::Busy => return Err(failure),
-                Err(failure) => self.reconnect(failure).await?,
+                Err(failure) => self.reconnect(failure, false).await?,
             }
         }
     }
 
-    /// Waits, and connects again to the node that has the bytes.
-    async fn reconnect(&mut self, failure: Failure) -> Result<(), Failure> {
+    /// Waits, and connects again: to the same node first, or last.
+    async fn reconnect(&mut self, failure: Failure, prefers_others: bool) -> Result<(), Failure> {
         self.task.note(&format!("waiting: {}", failure.what));
         self.retry_budget.backoff_or_fail(failure).await?;
         let mut endpoints = vec![self.client.addr().to_owned()];
@@ -180,6 +180,7 @@ impl Uploader<'_> {
                 endpoints.push(addr.clone());
             }
         }
+        endpoints.rotate_left(usize::from(prefers_others));
         match self.app.connect_to(&endpoints).await {
             Ok(client) => self.client = client,
             // the next attempt fails too, and is retried
@@ -434,7 +435,8 @@ impl Uploader<'_> {
                 return Ok(Some(session));
             }
             if let Err(failure) = self.watch_once(&mut session, wait).await {
-                self.reconnect(failure).await?;
+                // any node can be watched, and a proxy in front of a dead one goes on accepting connections
+                self.reconnect(failure, true).await?;
             }
         }
         if let Some(message) = while_sending {
