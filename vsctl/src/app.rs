@@ -130,6 +130,12 @@ impl App {
         self.cluster.client(self.call_timeout()).await
     }
 
+    /// This address, and then all other known ones of the cluster.
+    pub(crate) fn endpoints_from(&self, first: &str) -> Vec<String> {
+        let others = self.cluster.endpoints().into_iter().filter(|addr| addr != first);
+        std::iter::once(first.to_owned()).chain(others).collect()
+    }
+
     /// A new connection to the first of these nodes that answers.
     pub(crate) async fn connect_to(&self, endpoints: &[String]) -> Result<Client, Failure> {
         let started = Instant::now();

@@ -128,7 +128,6 @@ impl LoadGenerator {
             resumable: false,
             cluster: String::new(),
             session: None,
-            nodes: Vec::new(),
             roots: Vec::new(),
         };
         let (input, reporter) = (Input::File(path.clone()), self.uploader.progress_reporter());

@@ -135,7 +135,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     }
     let id_file = args.id_file.map(open_id_file).transpose()?;
     // invalid files are reported without a cluster
-    let (cluster, nodes) = if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { Default::default() };
+    let cluster = if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { String::new() };
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.print_message(
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the first video",
@@ -147,7 +147,6 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         limiter: RateLimiter::new(args.transfer.bwlimit),
         resumable: !args.no_resume,
         cluster,
-        nodes,
         roots: args.paths,
         session: None,
     };
@@ -155,18 +154,17 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     batch.run(inputs, app).await
 }
 
-/// The id of the cluster, or its endpoints if it does not answer, and the addresses of its nodes if it has several. From
-/// then on no other cluster takes bytes of this command.
-async fn find_cluster(app: &App) -> Result<(String, Vec<String>), Failure> {
+/// The id of the cluster, or its endpoints if it does not answer. From then on no other cluster takes bytes of this
+/// command, and all nodes of this one may.
+async fn find_cluster(app: &App) -> Result<String, Failure> {
     let status = match app.stale_status().await {
         Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
         status => status.unwrap_or_default(),
     };
     status.cluster_id.parse().into_iter().for_each(expect_cluster);
     let nodes = status.nodes.iter().filter(|node| node.state != "out" && status.nodes.len() > 1);
-    let nodes: Vec<_> = nodes.map(|node| node.addr.clone()).collect();
-    app.cluster().add_endpoints(nodes.clone());
-    Ok((non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")), nodes))
+    app.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));
+    Ok(non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")))
 }
 
 /// Opens and empties the file before anything is sent, so that a failure is known early and old ids are gone.

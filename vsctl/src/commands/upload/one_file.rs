@@ -43,8 +43,6 @@ pub(crate) struct TransferOptions {
     pub(crate) resumable: bool,
     /// The cluster in the key of resume records.
     pub(crate) cluster: String,
-    /// Nodes to go on with when no endpoint answers.
-    pub(crate) nodes: Vec<String>,
     /// The paths of the command line.
     pub(crate) roots: Vec<PathBuf>,
     /// The session to resume, if it was named.
@@ -133,10 +131,7 @@ async fn upload_input(
     let upload = transfer.session.or(record.as_ref().map(|record| record.upload)).unwrap_or(new_record.upload);
     let client = match record.as_ref().map(|record| record.node_addr.clone()).filter(|addr| !addr.is_empty()) {
         // first the node that had the bytes; other nodes know which one has them now
-        Some(addr) => {
-            let others = app.connection.endpoints.value.iter().chain(&transfer.nodes).filter(|other| **other != addr);
-            app.connect_to(&[&[addr.clone()][..], &others.cloned().collect::<Vec<_>>()].concat()).await?
-        }
+        Some(addr) => app.connect_to(&app.endpoints_from(&addr)).await?,
         None => app.node_client().await?,
     };
     if is_alone {
@@ -146,7 +141,6 @@ async fn upload_input(
     let mut uploader = Uploader {
         app,
         options: &options,
-        nodes: &transfer.nodes,
         is_alone,
         may_start_over: transfer.session.is_none(),
         sending_time: record.as_ref().map_or(Duration::ZERO, |record| record.sending_time),

@@ -67,8 +67,6 @@ pub(crate) struct Uploader<'a> {
     pub(crate) client: Client,
     pub(crate) retry_budget: RetryBudget,
     pub(crate) has_begun: bool,
-    /// Nodes to go on with when no endpoint answers.
-    pub(crate) nodes: &'a [String],
     /// Whether it is the only file of its command.
     pub(crate) is_alone: bool,
     /// Not if the user named the session: a new one would lack its options.
@@ -174,12 +172,7 @@ impl Uploader<'_> {
     async fn reconnect(&mut self, failure: Failure, prefers_others: bool) -> Result<(), Failure> {
         self.task.note(&format!("waiting: {}", failure.what));
         self.retry_budget.backoff_or_fail(failure).await?;
-        let mut endpoints = vec![self.client.addr().to_owned()];
-        for addr in self.app.connection.endpoints.value.iter().chain(self.nodes) {
-            if !endpoints.contains(addr) {
-                endpoints.push(addr.clone());
-            }
-        }
+        let mut endpoints = self.app.endpoints_from(self.client.addr());
         endpoints.rotate_left(usize::from(prefers_others));
         match self.app.connect_to(&endpoints).await {
             Ok(client) => self.client = client,

@@ -165,7 +165,6 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         limiter: RateLimiter::new(args.transfer.bwlimit),
         resumable: false,
         cluster: String::new(),
-        nodes: Vec::new(),
         roots: Vec::new(),
         session: Some(id),
     };
