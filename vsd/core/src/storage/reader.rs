@@ -165,7 +165,8 @@ impl<D: Disk> EngineShared<D> {
                 Ok((payload, _)) => return Ok(payload),
                 Err(error) => error,
             };
-            match self.state().place(key) {
+            let current = self.state().place(key);
+            match current {
                 None => return Err(ChunkReadError::NotFound),
                 Some((now, _)) if now == place => {
                     if error.is_copy_damaged() {

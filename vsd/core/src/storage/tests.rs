@@ -1,6 +1,11 @@
 //! Each fault alone with its expected result, and a directory that the first release wrote.
 
-use std::{collections::BTreeSet, thread};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, mpsc},
+    thread,
+    time::Duration,
+};
 
 use bytes::Bytes;
 use vs_core::id::DirId;
@@ -579,6 +584,22 @@ fn read_errors_mark_a_copy_damaged_unless_transient() {
     assert!(matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]), "a PUT rewrites it");
     disk.clear_faults();
     assert!(engine.reader().damaged(None, 10).is_empty() && holds(&engine, 1));
+}
+
+/// A reader that takes the index's lock twice waits for ever behind a writer that came in between.
+#[test]
+fn reads_of_a_damaged_replica_do_not_deadlock_with_the_writer() {
+    let disk = stored(&[1]);
+    let reader = open(&disk).0.reader();
+    disk.flip_bit(&file_name(1), record(0) + 5_000, 0);
+    let (writer, key, (report, reported)) = (Arc::downgrade(&reader.0), put(1).key(), mpsc::channel());
+    thread::spawn(move || {
+        while let Some(shared) = writer.upgrade() {
+            drop(shared.state_mut());
+        }
+    });
+    thread::spawn(move || report.send((0..20_000).all(|_| reader.get(&key).is_err())));
+    assert_eq!(reported.recv_timeout(Duration::from_secs(120)), Ok(true));
 }
 
 #[test]
