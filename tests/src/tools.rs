@@ -170,6 +170,15 @@ impl Tools {
         sha256(dest)
     }
 
+    /// Downloads a track into the home folder.
+    #[must_use]
+    #[track_caller]
+    pub fn download_track(&self, id: &str, track: &str) -> PathBuf {
+        let name = format!("{id}.{track}");
+        let _ = self.vsctl(&["download", "--force", "--track", track, id, &name]).ok();
+        self.home.join(name)
+    }
+
     /// Changes cluster settings as soon as there is a quorum.
     #[track_caller]
     pub fn configure(&self, settings: &[(&str, &str)]) {

@@ -1,6 +1,6 @@
 //! Everyday use of a library: folders in, finding and naming, folders out, and what takes space.
 
-use std::fs;
+use std::{fs, io::Write, time::Duration};
 
 use serde_json::Value;
 use vs_tests::{
@@ -29,10 +29,14 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let (tools, release) = (node.tools(), "City.Lights.1931.1080p.BluRay.x264-GRP");
     let files = [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
     make_files(&node, &files);
-    let _ = tools.shell("cp in/City* in/copy.mp4 && echo text > in/notes.txt").ok();
+    let _ =
+        tools.shell("cp in/City* in/copy.mp4 && echo text > in/notes.txt && head -c 999 /dev/zero > in/bad.mkv").ok();
     let uploaded = tools.vsctl(&["upload", "-r", "in", "--continue-on-error"]);
-    uploaded
-        .says(&["5 files: 3 done, 1 skipped, 1 failed\n  skipped  in/copy.mp4: the", "\n  failed   in/notes.txt: "]);
+    uploaded.says(&[
+        "3 uploaded, 1 already in the library, 1 failed, 1 other file skipped\n",
+        "\n  known    in/copy.mp4: the library had the same bytes already, as \"City Lights (1931)\"",
+        "\n  failed   in/bad.mkv: ",
+    ]);
     assert_eq!(titles(tools, &["ls"]), ["Up (2009)", "Heat (1995)", "City Lights (1931)"]);
     let city = tools.show(release)["id"].as_str().expect("it has an id").to_owned();
     assert_eq!(tools.show(&format!("{release}.mp4"))["id"], city);
@@ -77,7 +81,7 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
     let tools = node.tools();
     make_files(&node, &["in/a.mp4", "in/b.mp4", "c.mp4"]);
     for (args, name, progress) in [
-        (&["-r", "in", "--on-duplicate", "new"][..], "b.mp4", "2 files: 1 done"),
+        (&["-r", "in", "--on-duplicate", "new"][..], "b.mp4", "1 uploaded, 1 left"),
         (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted"),
     ] {
         let mut command = tools.command("vsctl");
@@ -137,4 +141,77 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     tools.vsctl(&["status"]).says(&["of purged or moved chunks come back in about 10m"]);
     tools.configure(&[("drop.delay", "1s")]);
     poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
+}
+
+#[test]
+fn names_and_dates_survive_other_spellings_and_the_trash() {
+    let node = Node::start(&[]);
+    let (tools, of_a_mac) = (node.tools(), "Cafe\u{301} Straße");
+    make_files(&node, &["a.mp4", "b.mp4", "c.mp4"]);
+    let _ = tools.shell("touch -d @1000000000 a.mp4").ok();
+    let id = tools.upload(&tools.home().join("a.mp4"), &["--title", of_a_mac, "--tag", "old"]).id;
+    let _ = tools.vsctl(&["upload", "b.mp4"]).ok();
+    for typed in ["Café Straße", "CAFÉ STRASSE"] {
+        assert_eq!(tools.show(typed)["title"], of_a_mac);
+        for search in [typed, &format!("--filter=title={typed}"), &format!("--filter=title~{typed}")] {
+            assert_eq!(titles(tools, &["ls", search]), [of_a_mac]);
+        }
+    }
+    let _ = tools.vsctl(&["download", &id, "back.mp4"]).ok();
+    assert_eq!(tools.shell("stat -c %Y back.mp4").out(), "1000000000\n");
+
+    let _ = tools.vsctl(&["rm", &id]).ok();
+    tools.vsctl(&["upload", "a.mp4", "--title", "Again", "--tag", "new"]).ok().says(&[
+        "Again",
+        &id,
+        "restored from the trash",
+    ]);
+    tools.vsctl(&["show", "@last"]).ok().says(&["Again  ready", &id, "new old"]);
+    let _ = tools.vsctl(&["rm", &id]).ok();
+    for (file, title) in [("a.mp4", "Again"), ("b.mp4", "b"), ("a.mp4", "Again"), ("c.mp4", "c")] {
+        let _ = tools.vsctl(&["upload", file]).ok();
+        assert_eq!(tools.show("@last")["title"], title);
+    }
+}
+
+#[test]
+fn a_pipe_gets_every_item_of_a_list() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    make_files(&node, &["a.mp4", "b.mp4"]);
+    let _ = tools.vsctl(&[&["upload", "--on-duplicate", "new"], &["a.mp4", "b.mp4"].repeat(52)[..]].concat()).ok();
+    for list in [
+        &["ls", "-q"][..],
+        &["ls", "-o", "jsonl", "--sort", "title"],
+        &["redundancy", "show", "-q"],
+        &["session", "ls", "-aq"],
+    ] {
+        assert_eq!(tools.vsctl(list).ok().out().lines().count(), 104, "{list:?}");
+    }
+    assert_eq!(tools.vsctl(&["ls", "-q", "--limit", "7"]).out().lines().count(), 7);
+    assert_eq!(tools.ls(&[]).len(), 100, "a document has a token for the rest");
+}
+
+#[test]
+fn a_recording_is_refused_before_its_first_byte_is_sent() {
+    let node = Node::start(&[]);
+    let path = numbered(Clip::Short, 1, &node.work_dir());
+    let mut recording = fs::File::options().append(true).open(&path).expect("the file opens");
+    recording.write_all(b"more").expect("the file grows");
+    let mut upload = program::start(node.tools().command("vsctl").arg("upload").arg(&path), None);
+    while upload.is_alive() {
+        // slower than a closed file is watched
+        std::thread::sleep(Duration::from_secs(2));
+        recording.write_all(b"more").expect("the file grows");
+    }
+    upload.wait().fails(1, "VS-E0103").says(&["is still being written"]);
+    assert!(node.tools().sessions(&["--all"]).is_empty());
+}
+
+#[test]
+fn an_ipv6_address_without_brackets_is_answered_with_them() {
+    let node = Node::start(&[]);
+    for line in ["vsctl ls -e", "vsplay x -e", "vsctl context add home", "vsd serve --join", "vsd serve --listen"] {
+        node.tools().shell(&format!("{line} ::1:7400")).says(&["write `[::1]:7400`"]);
+    }
 }

@@ -102,7 +102,10 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
     let mut pairs = Vec::new();
     for kind in ["video", "audio", "subtitle"] {
         let tracks = shown["tracks"].as_array().into_iter().flatten().filter(|track| track["kind"] == kind);
-        let of_kind = described.iter().enumerate().filter(|(_, stream)| stream["kind"] == kind && !is_left_out(stream));
+        let of_kind = described
+            .iter()
+            .enumerate()
+            .filter(|(_, stream)| stream["kind"] == kind && !is_left_out(stream) && stream["note"] != "the poster");
         let tracks: Vec<_> = tracks.cloned().collect();
         let of_kind: Vec<_> = of_kind.map(|(no, _)| no).collect();
         if tracks.len() != of_kind.len() {

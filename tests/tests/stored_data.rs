@@ -14,10 +14,11 @@ use serde_json::Value;
 use tempfile::TempDir;
 use vs_tests::{
     Cluster, Node, Tools,
-    media::{Clip, numbered},
+    media::{Clip, ffmpeg::assert_indexed, numbered},
     program::{self, vsd},
     repo,
     storage::{Video, await_ids_healthy},
+    wait::poll_slowly,
 };
 
 /// Held by the test that uses the addresses of the stored clusters, which must keep them to find one another.
@@ -133,6 +134,20 @@ fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
     }
 }
 
+/// Waits until every track has its fragment index.
+#[track_caller]
+fn await_indexed(tools: &Tools, expected: &Value) {
+    for id in videos(expected, "ready").iter().map(|video| text(&video["shown"]["id"])) {
+        for track in
+            items(&tools.show(id)["tracks"]).iter().filter(|track| track["kind"] == "video" || track["kind"] == "audio")
+        {
+            let name = text(&track["name"]);
+            poll_slowly("the index", || (tools.vsctl(&["show", id, "--fragments", name]).code == 0).then_some(()));
+            assert_indexed(tools, id, name);
+        }
+    }
+}
+
 /// Restores the videos in the trash and uploads another one. Returns the ids of all videos.
 #[track_caller]
 fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<String> {
@@ -158,6 +173,7 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
         let (tools, work_dir) = (cluster.tools(0).clone(), cluster.work_dir());
         assert_shows(&tools, &expected);
         assert_reads(&tools, &expected, &work_dir);
+        await_indexed(&tools, &expected);
         let _ = restore_and_upload(&tools, &expected, &work_dir);
         assert_stops_clean(cluster.node_mut(0));
     }
@@ -172,6 +188,7 @@ fn a_stored_cluster_can_be_opened_and_extended() {
         let (tools, work_dir) = (start(&mut nodes), nodes[0].work_dir());
         assert_shows(&tools, &expected);
         assert_reads(&tools, &expected, &work_dir);
+        await_indexed(&tools, &expected);
         await_ids_healthy(&tools, &restore_and_upload(&tools, &expected, &work_dir), |_| true);
         let _ = tools.vsctl(&["cluster", "verify"]).ok();
         nodes.iter_mut().for_each(assert_stops_clean);

@@ -17,7 +17,21 @@ use vs_tests::{
     wait::wait_for,
 };
 
-const UPLOAD_KEYS: &[&str] = &["path", "status", "video_id", "bytes", "sha256", "deduplicated", "code", "error"];
+const UPLOAD_KEYS: &[&str] = &[
+    "path",
+    "status",
+    "video_id",
+    "bytes",
+    "sha256",
+    "deduplicated",
+    "code",
+    "error",
+    "title",
+    "restored",
+    "missing_ms",
+    "sidecars",
+    "warnings",
+];
 const LS_KEYS: &[&str] = &[
     "id",
     "title",
@@ -30,6 +44,9 @@ const LS_KEYS: &[&str] = &[
     "created_at",
     "tracks",
     "tags",
+    "width",
+    "height",
+    "missing_ms",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -277,6 +277,12 @@ impl App {
         }
     }
 
+    /// How many items to list without `--limit`: a page where the reader sees that there are more, otherwise all.
+    pub(crate) fn list_limit(&self, limit: Option<u32>) -> u32 {
+        const PAGE_ITEMS: u32 = 100;
+        limit.unwrap_or(if self.style.is_document() || io::stdout().is_terminal() { PAGE_ITEMS } else { u32::MAX })
+    }
+
     /// Tells how to get the next page of a list, where the format has no place for its token.
     pub(crate) fn print_next_page(&self, token: Option<&str>) {
         if let Some(token) = token.filter(|_| !self.style.is_document()) {

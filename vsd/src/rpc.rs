@@ -6,7 +6,6 @@ use tonic::{Request, Response, Status};
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
-    manifest::TrackKind,
 };
 use vs_wire::{CallId, status_from_failure};
 use vsd_core::meta::{
@@ -69,7 +68,7 @@ pub(crate) fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> 
 
 /// How long a video is: as long as its longest video or audio track, or as its source says while there are none.
 pub(crate) fn duration_ms(asset: &AssetRecord) -> u64 {
-    let played = asset.tracks.iter().filter(|track| matches!(track.kind, TrackKind::Video | TrackKind::Audio));
+    let played = asset.tracks.iter().filter(|track| track.kind.is_audio_or_video());
     let longest = played.map(|track| track.duration_us).max();
     longest.or(asset.source.as_ref().map(|source| source.duration_us)).unwrap_or(0) / 1000
 }

@@ -214,6 +214,13 @@ impl Meta for Metadata {
         }))
     }
 
+    async fn get_fragments(
+        &self,
+        _: Request<v1::GetFragmentsRequest>,
+    ) -> Result<Response<v1::GetFragmentsResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Answer<v1::GetPartResponse> {
         let (state, request) = (self.state(), request.into_inner());
         let is_there = request.version == state.version && !state.gone.contains(&request.no);

@@ -205,6 +205,13 @@ impl Meta for Node {
         unused()
     }
 
+    async fn get_fragments(
+        &self,
+        _: Request<v1::GetFragmentsRequest>,
+    ) -> Result<Response<v1::GetFragmentsResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
     async fn get_part(&self, _: Request<v1::GetPartRequest>) -> Result<Response<v1::GetPartResponse>, Status> {
         unused()
     }

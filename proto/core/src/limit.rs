@@ -30,8 +30,11 @@ pub const DESCRIPTION_CHARS_MAX: usize = 10_000;
 /// Most tags on a video, and the longest key or value of one in characters.
 pub const TAGS_MAX: usize = 64;
 pub const TAG_CHARS_MAX: usize = 200;
-/// Most tracks of an asset. A file with more is rejected.
-pub const TRACKS_MAX: usize = 64;
+/// Most tracks of an asset. Further streams stay in the original only.
+pub const TRACKS_MAX: usize = 256;
+/// Most subtitle files and posters that come with an upload, and their bytes together.
+pub const SIDECARS_MAX: usize = 50;
+pub const SIDECAR_BYTES_MAX: usize = 15 << 20;
 /// Largest init segment of a track, in bytes.
 pub const INIT_BYTES_MAX: usize = 64 << 10;
 /// How full a disk may be before chunks are refused, in percent.

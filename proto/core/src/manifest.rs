@@ -17,10 +17,12 @@ use crate::{
     id::{AssetId, Ballot, Epoch, NodeId, Version},
     layout::Scheme,
     limit::{CHUNK_BYTES_MAX, PART_BYTES_MAX},
+    media::picture::Picture,
 };
 
 /// Name of the track with the uploaded file.
 pub const ORIGINAL_TRACK: &str = "original";
+pub const POSTER_TRACK: &str = "poster";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -29,6 +31,8 @@ pub enum TrackKind {
     Video,
     Audio,
     Subtitle,
+    /// One image.
+    Poster,
 }
 
 impl TrackKind {
@@ -39,7 +43,14 @@ impl TrackKind {
             Self::Video => "video",
             Self::Audio => "audio",
             Self::Subtitle => "subtitle",
+            Self::Poster => POSTER_TRACK,
         }
+    }
+
+    /// Whether such a track is fragmented MP4.
+    #[must_use]
+    pub fn is_audio_or_video(self) -> bool {
+        matches!(self, Self::Video | Self::Audio)
     }
 }
 
@@ -216,6 +227,16 @@ impl Track {
             ballot: Ballot(0),
             parts: Vec::new(),
         }
+    }
+
+    /// How it is seen. `width` and `height` are what the file's probe said.
+    #[must_use]
+    pub fn picture(&self) -> Picture {
+        let probed = Picture { width: self.width, height: self.height, hdr: None };
+        let seen = Picture::from_init(&self.init).unwrap_or(probed);
+        // scalers leave pixels that are almost square: 640x360 is not called 641x360
+        let is_close = seen.width.abs_diff(self.width) <= self.width / 100 && seen.height.abs_diff(self.height) <= 1;
+        if is_close { Picture { hdr: seen.hdr, ..probed } } else { seen }
     }
 
     /// Mean bitrate in bit/s; 0 when the track has no duration.

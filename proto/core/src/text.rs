@@ -1,6 +1,21 @@
-//! Makes text from users and files safe to show, and to type into a shell.
+//! Text from users and files: to compare it, to show it safely, and to type it into a shell.
 
 use std::path::Path;
+
+use caseless::Caseless;
+use unicode_normalization::UnicodeNormalization;
+
+/// The form in which names are compared: case-folded and in NFC. It is never stored, since it grows with Unicode.
+#[must_use]
+pub fn fold(text: &str) -> String {
+    if text.is_ascii() { text.to_ascii_lowercase() } else { text.nfd().default_case_fold().nfc().collect() }
+}
+
+/// Whether two texts differ in nothing but their Unicode form.
+#[must_use]
+pub fn is_same_text(a: &str, b: &str) -> bool {
+    a.nfc().eq(b.nfc())
+}
 
 /// Escapes everything that could move the cursor, change colours or reverse the reading order.
 #[must_use]

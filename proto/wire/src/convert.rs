@@ -131,14 +131,16 @@ fn desired_state_from_name(name: &str) -> Result<DesiredState, InvalidMessage> {
 /// A track as lists show it.
 #[must_use]
 pub fn track_info(track: &Track) -> v1::TrackInfo {
+    let picture = track.picture();
     v1::TrackInfo {
         name: track.name.clone(),
         kind: track.kind.as_str().to_owned(),
         codec: track.codec.clone(),
         language: track.language.clone().unwrap_or_default(),
         transcoded_from: track.transcoded_from.clone().unwrap_or_default(),
-        width: track.width,
-        height: track.height,
+        width: picture.width,
+        height: picture.height,
+        hdr: picture.hdr.map(|hdr| hdr.as_str().to_owned()).unwrap_or_default(),
         fps_milli: track.fps_milli,
         sample_rate: track.sample_rate,
         channels: track.channels,
@@ -173,7 +175,7 @@ impl TryFrom<v1::ManifestTrack> for Track {
 
     fn try_from(track: v1::ManifestTrack) -> Result<Self, InvalidMessage> {
         let info = track.info.ok_or_else(|| invalid("a track without its description"))?;
-        let kind = [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle]
+        let kind = [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle, TrackKind::Poster]
             .into_iter()
             .find(|kind| kind.as_str() == info.kind)
             .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;

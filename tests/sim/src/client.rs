@@ -233,6 +233,7 @@ impl Client {
             redundancy: redundancy_of(redundancy),
             on_duplicate: if rng.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
             offered_sha256,
+            file_modified_ms: None,
         };
         let order = self.world.oracle.uploading(file);
         let mut sent = false;

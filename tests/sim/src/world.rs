@@ -231,7 +231,8 @@ impl World {
     /// Drops all tasks, which hold references to the world.
     pub(crate) fn dismantle(&self) {
         self.kernel.end();
-        for machine in std::mem::take(&mut *lock(&self.machines)) {
+        let machines = std::mem::take(&mut *lock(&self.machines));
+        for machine in machines {
             machine.set_node(None);
         }
     }

@@ -127,6 +127,10 @@ fn with_number(source: &Path, name: &str, number: u64, folder: &Path) -> PathBuf
     bytes.extend_from_slice(b"free");
     bytes.extend_from_slice(&number.to_be_bytes());
     fs::write(&path, bytes).expect("the copy is written");
+    // or its upload would wait to see whether it grows
+    fs::File::open(&path)
+        .and_then(|file| file.set_modified(fs::metadata(source)?.modified()?))
+        .expect("the date is set");
     path
 }
 

@@ -9,7 +9,10 @@ use std::{
 
 use serde_json::Value;
 
-use crate::program::{bare, run};
+use crate::{
+    program::{bare, run},
+    tools::Tools,
+};
 
 /// The result of decoding one stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +38,34 @@ pub fn streams(path: &Path) -> Vec<Value> {
     output.json()["streams"].as_array().expect("streams are a list").clone()
 }
 
+/// When each frame of a file's first stream is shown, in seconds and in order.
+#[must_use]
+pub fn frame_times(path: &Path) -> Vec<f64> {
+    let args = ["-v", "quiet", "-select_streams", "0", "-show_entries", "packet=pts_time", "-of", "default=nw=1:nk=1"];
+    let mut times: Vec<f64> =
+        run(bare("ffprobe").args(args).arg(path)).ok().out().lines().flat_map(str::parse).collect();
+    times.sort_by(f64::total_cmp);
+    times
+}
+
+/// Requires that the index of a track names each of its `moof` boxes, with the time of a frame. Returns the index.
+#[track_caller]
+pub fn assert_indexed(tools: &Tools, id: &str, track: &str) -> Vec<Value> {
+    let (index, file) = (tools.items(&["show", id, "--fragments", track]), tools.download_track(id, track));
+    let (bytes, times) = (std::fs::read(&file).expect("the track is readable"), frame_times(&file));
+    let boxes =
+        std::iter::successors(Some(0), |at| Some(at + u32::from_be_bytes(*bytes[*at..].first_chunk()?) as usize));
+    let moofs: Vec<_> = boxes.filter(|at| bytes.get(at + 4..at + 8) == Some(b"moof")).collect();
+    assert_eq!(index.len(), moofs.len(), "{index:?}");
+    for (fragment, at) in index.iter().zip(&moofs) {
+        let first = index.iter().position(|other| other["segment"] == fragment["segment"]).expect("it finds itself");
+        assert_eq!(fragment["offset"], at - moofs[first]);
+        let time = fragment["time_us"].as_f64().expect("the time is a number") / 1e6;
+        assert!(times.iter().any(|frame| (frame.max(0.0) - time).abs() < 0.001), "no frame at {fragment}");
+    }
+    index
+}
+
 /// Decodes one stream of a file and counts its frames or samples.
 #[must_use]
 pub fn decode(path: &Path, stream: usize, kind: &str) -> Decoded {
@@ -43,7 +74,7 @@ pub fn decode(path: &Path, stream: usize, kind: &str) -> Decoded {
     command.args(["-map", &format!("0:{stream}"), "-dn"]);
     if kind == "video" {
         // one line per frame
-        command.args(["-fps_mode", "passthrough", "-f", "framecrc", "pipe:1"]);
+        command.args(["-vsync", "passthrough", "-f", "framecrc", "pipe:1"]);
         count(
             &mut command,
             |bytes| {

@@ -2,6 +2,7 @@
 
 mod clip;
 pub mod collection;
+pub mod everyday;
 pub mod ffmpeg;
 
 pub use self::clip::{Clip, numbered, repeated, repeated_numbered};

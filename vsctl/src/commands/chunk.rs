@@ -49,8 +49,6 @@ Examples:
 Eight hex digits are looked up as a chunk hash first, then as a video id.
 Exits 8 when a chunk is damaged or missing.";
 
-/// Default number of chunks to list.
-const LIMIT: u32 = 100;
 /// Fewest digits of a hash that name a chunk.
 pub(crate) const PREFIX_MIN: usize = 8;
 /// Chunks to verify with one call.
@@ -84,9 +82,9 @@ pub(crate) struct LsArgs {
     /// List only chunks that were found damaged and not repaired since
     #[arg(long)]
     damaged: bool,
-    /// List at most this many
-    #[arg(long, value_name = "N", default_value_t = LIMIT, value_parser = clap::value_parser!(u32).range(1..))]
-    limit: u32,
+    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: Option<u32>,
     /// Continue from the previous page's `next` token
     #[arg(long, value_name = "TOKEN")]
     page_token: Option<String>,
@@ -148,7 +146,7 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     let at = NodeConnection::open(&args.node, app).await?;
     let (mut items, mut page_token) = (Vec::new(), args.page_token.clone().unwrap_or_default());
     // the server may return a short page, because it scans a limited number of chunks at a time
-    while let left @ 1.. = args.limit.saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX)) {
+    while let left @ 1.. = app.list_limit(args.limit).saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX)) {
         let page = v1::ListChunksRequest {
             prefix: String::new(),
             asset: args.asset.map(|asset| asset.0),
@@ -182,7 +180,7 @@ async fn ls_of_video(video: &str, args: &LsArgs, app: &App) -> anyhow::Result<Ex
             .hint("use `next` of the previous page: `vsctl chunk ls VIDEO --json`")
     };
     let from: usize = token.parse().map_err(|_| invalid())?;
-    let limit = usize::try_from(args.limit).unwrap_or(usize::MAX);
+    let limit = usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX);
     let (asset, chunks) = chunks_of(video, app).await?;
     let at = NodeConnection::open(&args.node, app).await?;
     let (mut items, mut next) = (Vec::new(), None);

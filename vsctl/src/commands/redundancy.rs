@@ -57,9 +57,6 @@ Examples:
 MEASURED also counts init segments, parity of short stripes and missing
 replicas.";
 
-/// Default number of videos to list.
-const LIMIT: u32 = 100;
-
 /// Show and set how videos are replicated or erasure-coded
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -79,9 +76,9 @@ pub(crate) struct ShowArgs {
     /// Ids, unique prefixes, exact titles or @last [default: all]
     #[arg(value_name = "VIDEO", add = ArgValueCompleter::new(completion::videos))]
     videos: Vec<String>,
-    /// List at most this many
-    #[arg(long, value_name = "N", default_value_t = LIMIT, value_parser = clap::value_parser!(u32).range(1..))]
-    limit: u32,
+    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: Option<u32>,
     /// Continue from the previous page's `next` token
     #[arg(long, value_name = "TOKEN", conflicts_with = "videos")]
     page_token: Option<String>,
@@ -159,7 +156,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
         })
         .await;
     }
-    let limit = usize::try_from(args.limit).unwrap_or(usize::MAX);
+    let limit = usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX);
     let (items, next) = fetch_redundancy(limit, args.page_token.unwrap_or_default(), app).await?;
     let rows: Vec<_> = items.iter().map(RedundancyRow::new).collect();
     let next = Some(next).filter(|token| !token.is_empty());

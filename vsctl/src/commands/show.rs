@@ -4,10 +4,11 @@ use clap::Args;
 use clap_complete::ArgValueCompleter;
 use serde::Serialize;
 use serde_json::{Map, Value};
-use vs_client::connect::Client;
+use vs_client::{cli::OutputFormat, connect::Client};
 use vs_core::error::Exit;
 use vs_wire::v1;
 
+use super::fragments;
 use crate::{
     app::App,
     completion,
@@ -19,7 +20,7 @@ use crate::{
     },
     tables::{
         values::non_empty,
-        video::{VIDEOS, VideoSummary, show_tags, tag_map},
+        video::{MediaSummary, VIDEOS, VideoSummary, show_tags, tag_map, truncation_note},
     },
 };
 
@@ -35,6 +36,9 @@ pub(crate) struct ShowArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
     id: String,
+    /// List the fragments of this track instead
+    #[arg(long, value_name = "TRACK")]
+    fragments: Option<String>,
 }
 
 row! {
@@ -42,9 +46,9 @@ row! {
         #[serde(flatten)]
         summary: VideoSummary = VideoSummary::new(&video),
         tracks: Vec<TrackRow> = detail.tracks.iter().map(TrackRow::new).collect(),
-        description: String = video.description,
+        description: String = video.description.clone(),
         tags: Map<String, Value> = tag_map(&video.tags),
-        file_name: String = video.file_name,
+        file_name: String = video.file_name.clone(),
         revision: u64 = video.revision,
         note: Option<String> = non_empty(&video.note),
         purge_at: Option<String> = timestamp(video.purge_at_ms),
@@ -52,6 +56,9 @@ row! {
         sha256: Option<String> = hash_text(&detail.sha256),
         source: Option<SourceRow> = detail.source.as_ref().map(SourceRow::new),
         redundancy: Option<ChunkHealthRow> = detail.redundancy.as_ref().map(ChunkHealthRow::new),
+        #[serde(flatten)]
+        media: MediaSummary = MediaSummary::new(&video),
+        file_modified_at: Option<String> = timestamp(video.file_modified_ms),
     }
 }
 
@@ -100,6 +107,7 @@ row! {
         segments: u32 = track.segments,
         chunks: u64 = track.chunks,
         sha256: Option<String> = hash_text(&track.sha256),
+        hdr: Option<String> = non_empty(&track.hdr),
         #[serde(flatten)]
         numbers: MediaNumbers = media_numbers!(track),
     }
@@ -139,6 +147,9 @@ row! {
 }
 
 pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
+    if let Some(track) = &args.fragments {
+        return fragments::list(&args.id, track, app).await;
+    }
     VIDEO.check(&app.style)?;
     let video = app.resolve_video(&args.id).await?;
     let request = v1::GetVideoRequest { video, consistency: app.consistency(), measure: true };
@@ -167,6 +178,8 @@ fn render_text(video: &Value, style: &Style) -> String {
         format!("  file        {}", text(video, "file_name")),
         format!("  asset       a{}  sha256 {}", number(video, "asset"), text(video, "sha256")),
     ];
+    let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
+    lines.extend(truncation.map(|note| format!("  incomplete  {note}")));
     let optional = [("description", "description"), ("note", "note")];
     for (key, label) in optional.into_iter().filter(|(key, _)| !text(video, key).starts_with(human::NOTHING)) {
         lines.push(format!("  {label:<11} {}", text(video, key)));
@@ -192,8 +205,27 @@ fn render_text(video: &Value, style: &Style) -> String {
     if video["source"].is_object() {
         lines.extend(source_lines(&video["source"], style));
     }
-    lines.extend(video["tracks"].as_array().into_iter().flatten().map(|track| track_line(track, style)));
+    lines.extend(abridged(&video["tracks"], style, |track| track_line(track, style)));
     lines.join("\n") + "\n"
+}
+
+/// A line for each stream or track, but of many of one kind only the first few.
+fn abridged(items: &Value, style: &Style, line: impl Fn(&Value) -> String) -> Vec<String> {
+    const SHOWN: usize = 3;
+    let mut lines = Vec::new();
+    for run in items.as_array().map_or(&[][..], Vec::as_slice).chunk_by(|a, b| a["kind"] == b["kind"]) {
+        let shown = if run.len() > 2 * SHOWN && style.format != OutputFormat::Wide { SHOWN } else { run.len() };
+        lines.extend(run[..shown].iter().map(&line));
+        if shown < run.len() {
+            lines.push(format!(
+                "{:14}and {} more of kind {}; `-o wide` lists all",
+                "",
+                run.len() - shown,
+                text(&run[0], "kind")
+            ));
+        }
+    }
+    lines
 }
 
 fn source_lines(source: &Value, style: &Style) -> Vec<String> {
@@ -207,7 +239,7 @@ fn source_lines(source: &Value, style: &Style) -> Vec<String> {
         let note = stream["note"].as_str().map(|_| format!("  ({})", text(stream, "note"))).unwrap_or_default();
         format!("    {:<9} {:<10} {}{note}", text(stream, "kind"), text(stream, "codec"), describe(stream))
     };
-    let streams = source["streams"].as_array().into_iter().flatten().map(stream);
+    let streams = abridged(&source["streams"], style, stream);
     std::iter::once(head).chain(streams).collect()
 }
 
@@ -236,6 +268,9 @@ fn describe(stream: &Value) -> String {
     }
     if let fps @ 1.. = number(stream, "fps_milli") {
         words.push(format!("{}.{:03} fps", fps / 1000, fps % 1000));
+    }
+    if stream["hdr"].is_string() {
+        words.push(format!("HDR ({})", text(stream, "hdr")));
     }
     if number(stream, "sample_rate") > 0 {
         words.push(format!("{} Hz {} ch", number(stream, "sample_rate"), number(stream, "channels")));
@@ -280,7 +315,7 @@ mod tests {
         let detail = v1::VideoDetail { tracks: vec![sound], redundancy, ..Default::default() };
         let row = VideoDetailRow::new(&detail, video);
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks description \
-                    tags file_name revision note purge_at asset sha256 source redundancy";
+                    tags file_name revision note purge_at asset sha256 source redundancy width height missing_ms file_modified_at";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -45,7 +45,24 @@ row! {
         summary: VideoSummary = VideoSummary::new(video),
         tracks: u32 = video.tracks,
         tags: Map<String, Value> = tag_map(&video.tags),
+        #[serde(flatten)]
+        media: MediaSummary = MediaSummary::new(video),
     }
+}
+
+row! {
+    /// The size of the picture as it is seen, and what a truncated file lacks.
+    pub(crate) struct MediaSummary(video: &v1::Video) {
+        width: Option<u32> = Some(video.width).filter(|width| *width > 0),
+        height: Option<u32> = Some(video.height).filter(|height| *height > 0),
+        missing_ms: u64 = video.missing_ms,
+    }
+}
+
+/// What to say of a file that ends before its header says.
+pub(crate) fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
+    let [missing, announced] = [missing_ms, duration_ms + missing_ms].map(human::length);
+    (missing_ms > 0).then(|| format!("the file is cut off: {missing} of {announced} are missing"))
 }
 
 pub(crate) static VIDEOS: Schema = Schema {
@@ -203,22 +220,24 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         let id = "aaaaaaaa-5b7d-4c9a-9e21-0d4f6b8a7c35";
         let title = r#""名前 \u001b[31m\n\"q\", $x \u202e""#;
         assert_eq!(shown(OutputFormat::Name), format!("{id}\n"));
-        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,created_at,tracks,tags\n";
+        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,created_at,tracks,tags,\
+                    width,height,missing_ms\n";
         let csv = format!(
             "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,\
-             2023-11-14T22:13:20Z,3,{{}}\n"
+             2023-11-14T22:13:20Z,3,{{}},,,0\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(
             "{{\"id\":\"{id}\",\"title\":{title},\"status\":\"processing\",\"duration_ms\":596000,\"views\":12,\
              \"scheme\":null,\"logical_bytes\":1503238553,\"physical_bytes\":4509715659,\
-             \"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3,\"tags\":{{}}}}\n"
+             \"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3,\"tags\":{{}},\"width\":null,\"height\":null,\"missing_ms\":0}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
             "items:\n- id: {id}\n  title: {title}\n  status: processing\n  duration_ms: 596000\n  views: 12\n  \
              scheme: null\n  logical_bytes: 1503238553\n  physical_bytes: 4509715659\n  \
-             created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\n  tags: {{}}\nnext: null\n"
+             created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\n  tags: {{}}\n  \
+             width: null\n  height: null\n  missing_ms: 0\nnext: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);
         assert!(shown(OutputFormat::Json).starts_with("{\n  \"items\": [\n    {\n      \"id\""));

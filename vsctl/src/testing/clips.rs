@@ -68,6 +68,8 @@ impl TestVideos {
         self.made += 1;
         let mark = [&24_u32.to_be_bytes()[..], b"free", Uuid::new_v4().as_bytes()].concat();
         let written = fs::write(&path, [self.video.as_slice(), &mark].concat());
+        // or its upload would wait to see whether it grows
+        let written = written.and_then(|()| fs::File::open(&path)?.set_modified(std::time::UNIX_EPOCH));
         written.map_err(|error| Failure::new(ErrorCode::LocalFile, "cannot write a test video").because(error))?;
         Ok(path)
     }

@@ -130,7 +130,7 @@ impl LoadGenerator {
             session: None,
             roots: Vec::new(),
         };
-        let (input, reporter) = (Input::File(path.clone()), self.uploader.progress_reporter());
+        let (input, reporter) = (Input::File(path.clone(), Vec::new()), self.uploader.progress_reporter());
         let uploaded =
             tokio::time::timeout(UPLOAD_TIMEOUT, upload_file(&input, false, &transfer, &reporter, &self.uploader))
                 .await;

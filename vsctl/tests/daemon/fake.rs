@@ -289,7 +289,13 @@ impl meta_server::Meta for FakeDaemon {
         let next = from + 2;
         let next_page_token = if next < all.len() { next.to_string() } else { String::new() };
         let items = all.into_iter().skip(from).take(2).collect();
-        Ok(Response::new(v1::ListVideosResponse { newest_first: false, items, next_page_token, age_ms }))
+        Ok(Response::new(v1::ListVideosResponse {
+            newest_first: false,
+            items,
+            next_page_token,
+            age_ms,
+            ..Default::default()
+        }))
     }
 
     async fn get_video(&self, request: Request<v1::GetVideoRequest>) -> Answer<v1::VideoDetail> {
@@ -345,6 +351,13 @@ impl meta_server::Meta for FakeDaemon {
     async fn get_manifest(&self, request: Request<v1::GetManifestRequest>) -> Answer<v1::Manifest> {
         self.check_read(request.get_ref().consistency())?;
         self.manifest()
+    }
+
+    async fn get_fragments(
+        &self,
+        _: Request<v1::GetFragmentsRequest>,
+    ) -> Result<Response<v1::GetFragmentsResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
     }
 
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Answer<v1::GetPartResponse> {

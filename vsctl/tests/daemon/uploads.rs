@@ -35,7 +35,10 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     assert_eq!(output.stderr, format!("  play: vsplay {}\n", &id[..8]));
     let object = fake.run(&["upload", path, "-o", "jsonl"]).await.json();
     let keys: Vec<_> = object.as_object().unwrap().keys().cloned().collect();
-    assert_eq!(keys.join(" "), "path status video_id bytes sha256 deduplicated code error");
+    assert_eq!(
+        keys.join(" "),
+        "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings"
+    );
     assert_eq!(object["sha256"], Hash::of(&bytes).to_string());
     assert_eq!((&object["status"], &object["path"]), (&"ready".into(), &path.into()));
     let state = fake.state();
@@ -223,14 +226,11 @@ async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     while fake.state().spools.values().next().is_none_or(|spool| spool.bytes.is_empty()) {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    std::fs::write(&path, test_bytes(2 * MIB + 1)).unwrap();
+    std::fs::File::options().write(true).open(&path).unwrap().set_len(2 * MIB as u64 + 1).unwrap();
     let ended = child.wait_with_output().await.unwrap();
     let error_output = String::from_utf8(ended.stderr).unwrap();
     assert_eq!(ended.status.code(), Some(1), "{error_output}");
-    assert!(
-        error_output.contains("changed while it was read") && error_output.contains("[VS-E0103]"),
-        "{error_output}"
-    );
+    assert!(error_output.contains("is still being written") && error_output.contains("[VS-E0103]"), "{error_output}");
     let state = fake.state();
     assert_eq!(state.spools.values().next().unwrap().session.state(), vs_wire::v1::SessionState::Aborted);
 }

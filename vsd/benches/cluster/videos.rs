@@ -127,6 +127,7 @@ impl<'a> Upload<'a> {
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
             offered_sha256: None,
+            file_modified_ms: None,
         };
         match library.propose_with_retry(Command::UploadBegin(Box::new(begin))).await? {
             Response::Opened { asset, version, ballot, .. } => Ok(Self { library, id, asset, version, ballot }),
@@ -166,7 +167,8 @@ impl<'a> Upload<'a> {
         let (sha256, bytes) = (original.sha256, original.bytes);
         self.library.propose_with_retry(Command::UploadReceived { upload, ballot, sha256, bytes }).await?;
         let source = SourceInfo { container: "mp4".to_owned(), ..SourceInfo::default() };
-        let stored = Command::OriginalStored { upload, ballot, source, track: Box::new(original) };
+        let stored =
+            Command::OriginalStored { upload, ballot, source, track: Box::new(original), sidecars: Vec::new() };
         self.library.propose_with_retry(stored).await?;
         let picture =
             Track { width: 1280, height: 720, fps_milli: 25_000, ..Track::new("v0", TrackKind::Video, "h264") };

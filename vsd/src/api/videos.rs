@@ -8,7 +8,8 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Ballot, Version, VideoId},
     limit::PAGE_ITEMS_MAX,
-    manifest::TrackKind,
+    manifest::{Track, TrackKind},
+    media::index::PAGE_SEGMENTS,
 };
 use vs_wire::{
     scheme_to_wire, track_info,
@@ -86,6 +87,7 @@ impl Services {
         let mut answer = v1::ListVideosResponse {
             age_ms,
             newest_first: matches!(cursor, Cursor::ByAge(_)),
+            uploaded_again: view.uploaded_again().map_err(internal_error)?.map(|id| id.to_string()).unwrap_or_default(),
             ..v1::ListVideosResponse::default()
         };
         let mut bytes = 0;
@@ -161,7 +163,10 @@ impl Services {
             purge_at_ms = to_wall_ms(view, trashed.at.plus_ms(keep))?;
         }
         let room = self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
-        let tracks = asset.tracks.iter().filter(|track| track.kind != TrackKind::Original).count();
+        let tracks =
+            asset.tracks.iter().filter(|track| !matches!(track.kind, TrackKind::Original | TrackKind::Poster)).count();
+        let picture =
+            asset.tracks.iter().find(|track| track.kind == TrackKind::Video).map(Track::picture).unwrap_or_default();
         let video = v1::Video {
             id: record.id.to_string(),
             title: record.title.clone(),
@@ -182,6 +187,10 @@ impl Services {
             revision: record.revision,
             damaged: asset.damaged,
             reclaim: None,
+            width: picture.width,
+            height: picture.height,
+            missing_ms: asset.missing_ms(),
+            file_modified_ms: record.file_modified_ms.unwrap_or(0),
         };
         Ok((video, asset))
     }
@@ -263,7 +272,8 @@ impl Services {
             version: asset.version.0,
             scheme: Some(scheme_to_wire(asset.scheme)),
             since: asset.placement_epoch.0,
-            tracks: asset.tracks.iter().map(v1::ManifestTrack::from).collect(),
+            tracks: asset.tracks.iter().filter(|track| track.kind != TrackKind::Poster).map(Into::into).collect(),
+            poster: asset.tracks.iter().find(|track| track.kind == TrackKind::Poster).map(Into::into),
             layouts: layouts.iter().map(|layout| v1::Layout::from(&**layout)).collect(),
             nodes: self.node_infos(&view)?,
             video: Some(video),
@@ -286,6 +296,33 @@ impl Services {
     fn part_in(state: &StateRead, request: &v1::GetPartRequest) -> Result<Option<Vec<u8>>, Failure> {
         let (asset, version, ballot) = (AssetId(request.asset), Version(request.version), Ballot(request.ballot));
         state.view().part(asset, version, ballot, &request.track, request.no).map_err(internal_error)
+    }
+
+    async fn fragments(&self, request: v1::GetFragmentsRequest) -> Result<v1::GetFragmentsResponse, Failure> {
+        let (state, asset) = (self.meta.read().await?, AssetId(request.asset));
+        let head = state.view().head(asset).map_err(internal_error)?;
+        let track = head.into_iter().flat_map(|head| head.tracks).find(|track| track.name == request.track);
+        let page = track
+            .map(|track| state.view().index_page(asset, &track, request.page))
+            .transpose()
+            .map_err(internal_error)?;
+        let page = page.flatten().ok_or_else(|| {
+            Failure::new(
+                ErrorCode::NotFound,
+                format!("no page {} in the index of track {}", request.page, request.track),
+            )
+            .because("videos of earlier releases are indexed in the background, once all nodes are upgraded")
+            .hint("see whether they are: `vsctl status`")
+        })?;
+        let fragments = (page.no * PAGE_SEGMENTS..).zip(&page.segments).flat_map(|(segment, fragments)| {
+            fragments.iter().map(move |at| v1::Fragment {
+                segment,
+                offset: at.offset,
+                time_us: at.time_us,
+                start: at.start.as_str().to_owned(),
+            })
+        });
+        Ok(v1::GetFragmentsResponse { fragments: fragments.collect() })
     }
 
     async fn open_session(&self, request: v1::OpenClientRequest) -> Result<v1::OpenClientResponse, Failure> {
@@ -366,6 +403,13 @@ impl MetaService for Services {
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Result<Response<v1::GetPartResponse>, Status> {
         let part = self.part(&request.into_inner()).await.map_err(status)?;
         Ok(Response::new(v1::GetPartResponse { part }))
+    }
+
+    async fn get_fragments(
+        &self,
+        request: Request<v1::GetFragmentsRequest>,
+    ) -> Result<Response<v1::GetFragmentsResponse>, Status> {
+        reply(self.fragments(request.into_inner()).await)
     }
 
     async fn open_client(

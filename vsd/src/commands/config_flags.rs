@@ -6,7 +6,10 @@ use std::{
 };
 
 use clap::Args;
-use vs_client::cli::{HintTarget, flags::is_host_port};
+use vs_client::cli::{
+    HintTarget,
+    flags::{is_host_port, not_host_port},
+};
 use vs_core::{
     error::Failure,
     text::{shell_quote, shell_quote_path},
@@ -32,7 +35,7 @@ pub(crate) struct ConfigFlags {
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
     /// Address and port to listen on
-    #[arg(long, value_name = "ADDR")]
+    #[arg(long, value_name = "ADDR", value_parser = socket_addr)]
     listen: Option<SocketAddr>,
     /// Address that other nodes use for this one
     #[arg(long, value_name = "ADDR")]
@@ -84,7 +87,12 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
 }
 
 pub(crate) fn host_port(text: &str) -> Result<String, String> {
-    if is_host_port(text) { Ok(text.to_owned()) } else { Err("write it as HOST:PORT".to_owned()) }
+    if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
+}
+
+fn socket_addr(text: &str) -> Result<SocketAddr, String> {
+    let why = "a node listens on an IP address, as in 127.0.0.1:7400 or [::]:7400";
+    text.parse().map_err(|_| if is_host_port(text) { why.to_owned() } else { not_host_port(text) })
 }
 
 fn key_value(text: &str) -> Result<(String, String), String> {

@@ -3,7 +3,7 @@
 use std::{net::SocketAddr, time::Duration};
 
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
-use vs_client::cli::flags::is_host_port;
+use vs_client::cli::flags::{is_host_port, not_host_port};
 use vsd_core::{
     maintenance::SCRUB_DEADLINE_MS,
     meta::table::{Role, dirs::DIRS_MAX, nodes::NODE_TEXT_CHARS_MAX},
@@ -66,7 +66,7 @@ impl Findings {
              (or `--insecure`) if you trust the network"
         );
         self.require(listen.ip().is_loopback() || node.insecure, "node.listen", why);
-        let why = format!("`{advertise}` is not HOST:PORT, as in 10.0.0.11:{}", listen.port());
+        let why = not_host_port(advertise);
         self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);
         let addr = node.advertised_addr();
         let why = format!("other nodes cannot connect to {addr}: set node.advertise (or `--advertise HOST:PORT`)");

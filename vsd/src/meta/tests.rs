@@ -120,6 +120,7 @@ pub(crate) fn upload_begin(n: u64) -> Command {
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
         offered_sha256: None,
+        file_modified_ms: None,
     }))
 }
 

@@ -15,6 +15,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures::{StreamExt, stream::FuturesUnordered};
 use hyper_util::rt::TokioIo;
 use tokio::{io::AsyncWriteExt, net::TcpSocket, runtime::Handle};
 use tonic::{
@@ -394,10 +395,21 @@ fn channel(addr: &str, from: Option<IpAddr>, threads: &Handle) -> Result<Channel
     Ok(endpoint.connect_with_connector_lazy(connector))
 }
 
+/// Head start of each address of a name over the next one.
+const ADDRESS_STAGGER: Duration = Duration::from_millis(50);
+
 async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<NodeStream> {
     let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
-    for addr in tokio::net::lookup_host(target).await? {
-        match connect_to(addr, from).await {
+    let attempt = |(nth, addr)| async move {
+        // an address that never answers must not hold up the next one
+        if nth > 0 {
+            tokio::time::sleep(ADDRESS_STAGGER * nth).await;
+        }
+        connect_to(addr, from).await
+    };
+    let mut attempts: FuturesUnordered<_> = (0..).zip(tokio::net::lookup_host(target).await?).map(attempt).collect();
+    while let Some(connected) = attempts.next().await {
+        match connected {
             Ok(stream) => return Ok(stream),
             Err(error) => last = error,
         }

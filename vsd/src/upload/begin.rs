@@ -52,6 +52,7 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
         options: TrackOptions { renditions: Vec::new(), keep_original: !request.drop_original },
         redundancy: parse_redundancy(&request.redundancy)?,
         on_duplicate,
+        file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
     })
 }

@@ -1,7 +1,7 @@
 //! Runs ffprobe and ffmpeg on untrusted files.
 //!
 //! Each has a process group of its own, low priority, no standard input, limited memory and processor time, and cannot write
-//! a regular file (its output is a pipe). It is stopped with SIGTERM, then SIGKILL, and always reaped.
+//! a regular file (its outputs are pipes). It is stopped with SIGTERM, then SIGKILL, and always reaped.
 
 use std::{
     io::ErrorKind,
@@ -10,18 +10,21 @@ use std::{
     time::Duration,
 };
 
+use command_fds::{CommandFdExt, FdMapping};
 use nix::{
     sys::signal::{Signal, killpg},
     unistd::Pid,
 };
 use tokio::{
-    io::{AsyncRead, AsyncReadExt},
+    io::AsyncReadExt,
+    net::unix::pipe,
     process::{Child, ChildStderr, ChildStdout, Command},
     task::JoinHandle,
     time::timeout,
 };
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core::upload::{
+    ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
     host::ProcessError,
     track_plan::{MediaPlan, plan_media},
 };
@@ -29,8 +32,21 @@ use vsd_core::upload::{
 use crate::config::MediaConfig;
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other files are not among them.
-pub(crate) const FORMATS: &str =
+const FORMATS: &str =
     "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,aac,flac,wav,ac3,eac3,asf,mxf";
+/// The first arguments of both programs. They look a minute into a recording for sound that begins late.
+pub(crate) const COMMON_ARGS: [&str; 10] = [
+    "-v",
+    "error",
+    "-protocol_whitelist",
+    "file,pipe",
+    "-format_whitelist",
+    FORMATS,
+    "-analyzeduration",
+    "60M",
+    "-probesize",
+    "100M",
+];
 /// Bytes of a child's messages that are kept.
 const STDERR_BYTES_MAX: usize = 8 << 10;
 /// How long a child may take to end after SIGTERM.
@@ -48,13 +64,21 @@ const CPU_SECONDS_MAX: u64 = 24 * 3600;
 #[derive(Debug)]
 pub(crate) struct ChildProcess {
     child: Child,
-    pub(crate) stdout: ChildStdout,
+    stdout: ChildStdout,
+    /// What it writes to [`FIRST_OUTPUT_FD`] and the descriptors after it.
+    pub(crate) outputs: Vec<pipe::Receiver>,
     stderr_head: JoinHandle<String>,
 }
 
 impl ChildProcess {
-    /// Starts `program` with `args`.
-    pub(crate) fn start(media: &MediaConfig, program: &Path, args: &[String]) -> std::io::Result<Self> {
+    /// Starts `program` with `args`, and with this many pipes beside its standard output.
+    pub(crate) fn start(media: &MediaConfig, program: &Path, args: &[String], pipes: usize) -> std::io::Result<Self> {
+        let (mut outputs, mut mappings) = (Vec::new(), Vec::new());
+        for child_fd in (FIRST_OUTPUT_FD..).take(pipes) {
+            let (sender, receiver) = pipe::pipe()?;
+            outputs.push(receiver);
+            mappings.push(FdMapping { parent_fd: sender.into_blocking_fd()?, child_fd });
+        }
         let mut command = Command::new("setpriv");
         command
             // ends with the daemon, however that ends
@@ -71,27 +95,36 @@ impl ChildProcess {
             .env_clear()
             .env("PATH", std::env::var_os("PATH").unwrap_or_default())
             .env("AV_LOG_FORCE_NOCOLOR", "1");
+        // mappings need a `fork`, which is slower
+        if pipes > 0 {
+            command.fd_mappings(mappings).map_err(std::io::Error::other)?;
+        }
         let mut child = command.spawn()?;
         let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) else {
             return Err(std::io::Error::other("the child has no pipes"));
         };
-        Ok(Self { child, stdout, stderr_head: tokio::spawn(read_head(stderr)) })
+        Ok(Self { child, stdout, outputs, stderr_head: tokio::spawn(read_head(stderr)) })
     }
 
-    /// To be called once standard output has ended: waits for the child to end, or stops it.
-    pub(crate) async fn finish(&mut self, program: &Path, source: &Path) -> Result<(), ProcessError> {
+    /// To be called once its output has ended: waits for the child to end, or stops it. Returns whether it left messages.
+    pub(crate) async fn finish(
+        &mut self,
+        program: &Path,
+        source: &Path,
+        ffmpeg: Option<FfmpegVersion>,
+    ) -> Result<bool, ProcessError> {
         let ended = match timeout(END_GRACE, self.child.wait()).await {
             Ok(ended) => ended,
             Err(_) => self.end().await,
         };
         let status = ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
+        let messages = timeout(END_GRACE, &mut self.stderr_head).await.ok().and_then(Result::ok).unwrap_or_default();
         match status.code() {
-            Some(0) => Ok(()),
+            Some(0) => Ok(!messages.is_empty()),
             Some(code) if NOT_STARTED.contains(&code) => {
                 Err(ProcessError::NotRunnable(program_missing(program, &ErrorKind::NotFound.into())))
             }
-            Some(code) if code != INTERRUPTED => {
-                let messages = (&mut self.stderr_head).await.unwrap_or_default();
+            Some(code) if code != INTERRUPTED || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&messages)) => {
                 Err(ProcessError::Failed(summarize_stderr(&messages, source)))
             }
             _ => Err(ProcessError::Killed(format!("{} ended with {status}", program.display()))),
@@ -191,14 +224,9 @@ impl ReadDeadline {
         Self { stall: media.stall_timeout.0, total, end: tokio::time::Instant::now() + total }
     }
 
-    /// The next bytes; 0 at the end.
-    pub(crate) async fn read(
-        &self,
-        from: &mut (impl AsyncRead + Unpin),
-        buffer: &mut [u8],
-    ) -> Result<usize, ChildReadError> {
+    pub(crate) async fn read<T>(&self, reading: impl Future<Output = std::io::Result<T>>) -> Result<T, ChildReadError> {
         let stall = tokio::time::Instant::now() + self.stall;
-        match tokio::time::timeout_at(stall.min(self.end), from.read(buffer)).await {
+        match tokio::time::timeout_at(stall.min(self.end), reading).await {
             Ok(Ok(read)) => Ok(read),
             Ok(Err(error)) => Err(ChildReadError::Pipe(error.to_string())),
             Err(_) if stall < self.end => Err(ChildReadError::Stalled(self.stall)),
@@ -209,6 +237,9 @@ impl ReadDeadline {
 
 /// The messages of ffmpeg or ffprobe as one line, without addresses, paths and repetitions.
 pub(crate) fn summarize_stderr(messages: &str, spool: &Path) -> String {
+    if messages.contains("Format not on whitelist") {
+        return "it is not a video or sound file in a supported container".to_owned();
+    }
     let path = spool.to_string_lossy();
     let mut lines: Vec<String> = Vec::new();
     for line in messages.lines().map(str::trim).filter(|line| !line.is_empty()) {
@@ -231,11 +262,25 @@ const ANSWER_BYTES_MAX: usize = 4 << 20;
 /// Probes the file at `path` and plans its tracks.
 pub(crate) async fn probe(media: &MediaConfig, path: &Path) -> Result<MediaPlan, ProcessError> {
     let input = format!("file:{}", path.display());
-    let args =
-        ["-v", "error", "-protocol_whitelist", "file,pipe", "-format_whitelist", FORMATS, "-print_format", "json"];
-    let args = args.into_iter().chain(["-show_format", "-show_streams", &input]).map(str::to_owned).collect::<Vec<_>>();
-    let started = ChildProcess::start(media, &media.ffprobe, &args);
-    let mut child = started.map_err(|error| ProcessError::NotRunnable(program_missing(&media.ffprobe, &error)))?;
+    let args = [&COMMON_ARGS[..], &["-print_format", "json", "-show_format", "-show_streams", &input]].concat();
+    plan_media(&output_of(media, &media.ffprobe, &args, path).await?)
+        .map_err(|why| ProcessError::Failed(why.to_string()))
+}
+
+pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion, Failure> {
+    match output_of(media, &media.ffmpeg, &["-version"], &media.ffmpeg).await {
+        Ok(output) => Ok(FfmpegVersion::parse(&String::from_utf8_lossy(&output))),
+        // a wrapper may not know the option
+        Err(ProcessError::Failed(_)) => Ok(FfmpegVersion::parse("")),
+        Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => Err(Failure::new(ErrorCode::Internal, why)),
+        Err(ProcessError::NotRunnable(failure)) => Err(failure),
+    }
+}
+
+async fn output_of(media: &MediaConfig, program: &Path, args: &[&str], source: &Path) -> Result<Vec<u8>, ProcessError> {
+    let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
+    let started = ChildProcess::start(media, program, &args, 0);
+    let mut child = started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
     let answer = match read(media, &mut child).await {
         Ok(answer) => answer,
         Err(failed) => {
@@ -243,15 +288,15 @@ pub(crate) async fn probe(media: &MediaConfig, path: &Path) -> Result<MediaPlan,
             return Err(failed);
         }
     };
-    child.finish(&media.ffprobe, path).await?;
-    plan_media(&answer).map_err(|why| ProcessError::Failed(why.to_string()))
+    child.finish(program, source, None).await?;
+    Ok(answer)
 }
 
 async fn read(media: &MediaConfig, child: &mut ChildProcess) -> Result<Vec<u8>, ProcessError> {
     let deadline = ReadDeadline::new(media);
     let (mut answer, mut buffer) = (Vec::new(), vec![0; 64 << 10]);
     loop {
-        let read = deadline.read(&mut child.stdout, &mut buffer).await;
+        let read = deadline.read(child.stdout.read(&mut buffer)).await;
         match read.map_err(|stopped| stopped.to_process_error("the probe"))? {
             0 => return Ok(answer),
             read if answer.len() + read <= ANSWER_BYTES_MAX => answer.extend_from_slice(&buffer[..read]),
@@ -288,10 +333,10 @@ mod tests {
             stall_timeout: crate::config::HumanDuration(Duration::from_millis(200)),
             ..MediaConfig::default()
         };
-        let mut child = ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()]).expect("started");
+        let mut child = ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0).expect("started");
         let pid = child.child.id().expect("running");
         let deadline = ReadDeadline::new(&media);
-        let read = deadline.read(&mut child.stdout, &mut [0; 8]).await;
+        let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
         assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
         child.stop().await;
         assert!(!Path::new(&format!("/proc/{pid}")).exists(), "no zombie is left");
@@ -302,8 +347,8 @@ mod tests {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         let target = scratch.path().join("x");
         let args = ["-c".to_owned(), format!("echo secret > {}", target.display())];
-        let mut child = ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args).expect("started");
-        let ended = child.finish(Path::new("bash"), &target).await;
+        let mut child = ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args, 0).expect("started");
+        let ended = child.finish(Path::new("bash"), &target, None).await;
         assert!(matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))), "{ended:?}");
         assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);
     }

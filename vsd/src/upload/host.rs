@@ -3,20 +3,24 @@
 use std::{path::Path, sync::Arc};
 
 use bytes::Bytes;
-use tokio::sync::OwnedSemaphorePermit;
-use tokio_util::sync::CancellationToken;
+use futures::StreamExt;
+use tokio::{net::unix::pipe, sync::OwnedSemaphorePermit};
+use tokio_stream::StreamMap;
+use tokio_util::{io::ReaderStream, sync::CancellationToken};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
 };
 use vs_wire::v1::SessionState;
 use vsd_core::upload::{
+    ffmpeg_args::{FfmpegVersion, pass_args},
     host::{ProcessError, ProcessingStage, Program, UploadEvent, UploadHost},
+    sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
 };
 
 use super::{
-    ffmpeg::{ChildProcess, FORMATS, ReadDeadline, probe, program_missing},
+    ffmpeg::{COMMON_ARGS, ChildProcess, ReadDeadline, ffmpeg_version, probe, program_missing},
     sessions::{BUDGET_UNIT, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
 };
@@ -112,6 +116,11 @@ impl UploadHost for DaemonUploadHost {
         blocking(move || spool::read(&path, at, bytes)).await
     }
 
+    async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
+        let (spool, upload) = (self.uploader.spool().clone(), self.upload);
+        blocking(move || spool.read_sidecars(upload)).await
+    }
+
     async fn create_spool(&self) -> Result<SpoolFile, Failure> {
         let (spool, upload) = (self.uploader.spool().clone(), self.upload);
         spool.remove(upload);
@@ -130,16 +139,18 @@ impl UploadHost for DaemonUploadHost {
         probe(&self.uploader.options().media, &self.path).await
     }
 
-    fn start_process(&self, track: &TrackPlan) -> Result<Ffmpeg, Failure> {
+    async fn start_process(&self, plan: &MediaPlan, tracks: &[TrackPlan]) -> Result<Ffmpeg, Failure> {
         let media = &self.uploader.options().media;
         let input = format!("file:{}", self.path.display());
-        let head = ["-nostdin", "-hide_banner", "-v", "error", "-protocol_whitelist", "file,pipe"];
-        let head = head.into_iter().chain(["-format_whitelist", FORMATS, "-fflags", "+genpts", "-i", &input]);
-        let args = head.map(str::to_owned).chain(track.output_args()).collect::<Vec<_>>();
-        let child =
-            ChildProcess::start(media, &media.ffmpeg, &args).map_err(|error| program_missing(&media.ffmpeg, &error))?;
+        let version = *self.uploader.inner.ffmpeg_version.get_or_try_init(|| ffmpeg_version(media)).await?;
+        let head = ["-nostdin"].into_iter().chain(COMMON_ARGS).map(str::to_owned);
+        let args: Vec<_> = head.chain(pass_args(&input, plan, tracks, version)).collect();
+        let started = ChildProcess::start(media, &media.ffmpeg, &args, tracks.len());
+        let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
+        let outputs =
+            child.outputs.drain(..).map(|pipe| ReaderStream::with_capacity(pipe, READ_BYTES)).enumerate().collect();
         let (deadline, source) = (ReadDeadline::new(media), Arc::clone(&self.path));
-        Ok(Ffmpeg { child, deadline, codec: track.codec.clone(), source, media: media.clone() })
+        Ok(Ffmpeg { child, deadline, outputs, version, source, media: media.clone() })
     }
 
     async fn reserve_memory(&self, bytes: usize) -> Self::MemoryPermit {
@@ -153,7 +164,9 @@ impl UploadHost for DaemonUploadHost {
             UploadEvent::StageStarted { stage, copies, quorum } => self.report_stage(stage, copies, quorum),
             UploadEvent::Listed(video) => self.report(|progress| progress.video = Some(video)),
             UploadEvent::Progress(done) => self.report(|progress| progress.done = done.min(progress.total)),
-            UploadEvent::TrackFinished => self.report(|progress| progress.tracks_done += 1),
+            UploadEvent::TracksFinished(count) => {
+                self.report(|progress| progress.tracks_done = u32::try_from(count).unwrap_or(u32::MAX))
+            }
             UploadEvent::GroupAttempted(waits) => {
                 if waits.is_some() || self.uploader.watch_progress(upload).borrow().waiting.is_some() {
                     self.report(|progress| progress.waiting = waits.cloned());
@@ -172,8 +185,8 @@ impl UploadHost for DaemonUploadHost {
             UploadEvent::CommandRefused(failure) => {
                 tracing::error!(%upload, %failure, "the result of the upload was refused")
             }
-            UploadEvent::ProcessKilled { track, why } => {
-                tracing::warn!(%upload, track, why, "ffmpeg was killed; will retry")
+            UploadEvent::ProcessKilled { why } => {
+                tracing::warn!(%upload, why, "ffmpeg was killed; will retry")
             }
             UploadEvent::Fallback { track, why, means } => {
                 tracing::info!(%upload, track, why, ?means, "making the track failed; trying a fallback");
@@ -185,31 +198,30 @@ impl UploadHost for DaemonUploadHost {
     }
 }
 
-/// A running ffmpeg that makes a track.
+/// A running ffmpeg that makes tracks.
 #[derive(Debug)]
 pub(crate) struct Ffmpeg {
     child: ChildProcess,
     deadline: ReadDeadline,
-    /// The codec of its source stream.
-    codec: String,
+    outputs: StreamMap<usize, ReaderStream<pipe::Receiver>>,
+    version: FfmpegVersion,
     source: Arc<Path>,
     media: MediaConfig,
 }
 
 impl Program for Ffmpeg {
-    async fn read(&mut self) -> Result<Bytes, ProcessError> {
-        let mut buffer = vec![0; READ_BYTES];
-        let read = self.deadline.read(&mut self.child.stdout, &mut buffer).await;
-        let read = read.map_err(|stopped| stopped.to_process_error(&format!("making it from {}", self.codec)))?;
-        buffer.truncate(read);
-        Ok(buffer.into())
+    async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
+        let next = async { self.outputs.next().await.map(|(at, read)| Ok((at, read?))).transpose() };
+        self.deadline.read(next).await.map_err(|stopped| stopped.to_process_error("ffmpeg"))
     }
 
-    async fn wait(&mut self) -> Result<(), ProcessError> {
-        self.child.finish(&self.media.ffmpeg, &self.source).await
+    async fn wait(&mut self) -> Result<bool, ProcessError> {
+        self.child.finish(&self.media.ffmpeg, &self.source, Some(self.version)).await
     }
 
     async fn kill(self) {
+        // or it would wait to write its last bytes
+        drop(self.outputs);
         self.child.stop().await;
     }
 }

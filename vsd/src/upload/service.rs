@@ -16,9 +16,13 @@ use vs_wire::{
     status_from_failure,
     v1::{self, upload_server::Upload},
 };
-use vsd_core::meta::{
-    Command, View,
-    table::{UploadPhase, UploadRecord},
+use vsd_core::{
+    meta::{
+        Command, View,
+        apply::next_upgrade_step,
+        table::{UploadPhase, UploadRecord},
+    },
+    upload::sidecar::{Sidecar, sidecar_tracks},
 };
 
 use super::{
@@ -60,6 +64,11 @@ impl UploadService {
         let upload = begin.upload;
         check_programs(&self.uploader.options().media)?;
         check_can_begin(&self.uploader, &begin).await?;
+        // the first upload into a new library may be quicker than the leader's own upgrade, and needs it for its sidecars
+        let step = next_upgrade_step(self.uploader.meta().stale().state.tables()).map_err(internal_error)?;
+        if let Some(step) = step {
+            self.uploader.meta().propose(step).await?;
+        }
         self.uploader.meta().propose(Command::UploadBegin(Box::new(begin))).await?.into_result()?;
         self.session(upload).await
     }
@@ -159,6 +168,11 @@ impl UploadService {
         if bytes == 0 {
             return Err(self.refuse(&record, ErrorCode::MediaRejected, "the file is empty").await);
         }
+        let sidecar = |sent: v1::Sidecar| Sidecar { data: sent.data.into(), language: sent.language };
+        let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar).collect();
+        sidecar_tracks(&sidecars, 0)?;
+        let spool = self.uploader.spool().clone();
+        blocking(move || spool.write_sidecars(upload, &sidecars)).await?;
         *file = None;
         drop(file);
         let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };

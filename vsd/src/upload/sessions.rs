@@ -7,12 +7,13 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{OnceCell, OwnedSemaphorePermit, Semaphore, watch};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, UploadId, VideoId},
+    manifest::TrackKind,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_core::{
@@ -20,7 +21,10 @@ use vsd_core::{
         View,
         table::{ClusterTime, IngestStatus, SettingName, UploadEnd, UploadPhase, UploadRecord},
     },
-    upload::{lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX},
+    upload::{
+        ffmpeg_args::FfmpegVersion, lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX,
+        track_plan::source_warnings,
+    },
 };
 
 use super::spool::{Spool, SpoolFile};
@@ -117,6 +121,7 @@ pub(super) struct Inner {
     pub(super) running: Mutex<HashMap<UploadId, CancellationToken>>,
     /// Uploads that this node has no room for.
     pub(super) declined: Mutex<DeclinedUploads>,
+    pub(super) ffmpeg_version: OnceCell<FfmpegVersion>,
     upload_slots: Arc<Semaphore>,
     memory_budget: Arc<Semaphore>,
     pub(super) tasks: TaskTracker,
@@ -136,6 +141,7 @@ impl Uploader {
             live: Mutex::default(),
             running: Mutex::default(),
             declined: Mutex::default(),
+            ffmpeg_version: OnceCell::new(),
             tasks: TaskTracker::new(),
             stop: CancellationToken::new(),
             options,
@@ -165,7 +171,8 @@ impl Uploader {
     }
 
     pub(super) fn drop_live(&self, upload: UploadId) {
-        if let Some(live) = lock(&self.inner.live).remove(&upload) {
+        let removed = lock(&self.inner.live).remove(&upload);
+        if let Some(live) = removed {
             live.take_over().cancel();
         }
     }
@@ -308,6 +315,7 @@ fn fill_outcome(
         vs_wire::failure_to_wire(&Failure::new(code, what).because(reason))
     });
     session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });
+    session.restored = *end == UploadEnd::Duplicate { restored: true };
     if !matches!(end, UploadEnd::Ready | UploadEnd::Unplayable { .. } | UploadEnd::Duplicate { .. }) {
         return Ok(());
     }
@@ -322,6 +330,12 @@ fn fill_outcome(
         session.duration_ms = duration_ms(&asset);
         session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
         session.size = asset.bytes;
+        session.missing_ms = asset.missing_ms();
+        session.warnings =
+            asset.source.iter().filter(|_| state == SessionState::Ready).flat_map(source_warnings).collect();
+        let sidecars =
+            asset.tracks.iter().filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+        session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
         if asset.status == IngestStatus::Processing {
             session.state = SessionState::Processing.into();
         }

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `<upload>` | the bytes |
 //! | `<upload>.synced` | length u64 LE up to which the bytes are synced, its CRC-32C u32 LE |
+//! | `<upload>.sidecars` | subtitles and a poster, as an encoded value |
 //!
 //! Invariant: the bytes below the offset that a client gets survive a power cut.
 
@@ -17,10 +18,12 @@ use std::{
 use bytes::Bytes;
 use nix::sys::statvfs::statvfs;
 use vs_core::{
+    codec,
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
     id::UploadId,
 };
+use vsd_core::upload::sidecar::Sidecar;
 
 /// Bytes written between two syncs.
 pub(crate) const SYNC_BYTES: u64 = 32 << 20;
@@ -55,6 +58,29 @@ impl Spool {
 
     fn marker(&self, upload: UploadId) -> PathBuf {
         self.dir.join(format!("{upload}.synced"))
+    }
+
+    fn sidecars(&self, upload: UploadId) -> PathBuf {
+        self.dir.join(format!("{upload}.sidecars"))
+    }
+
+    /// Durable when this returns. The upload is received only after that, so a torn file is written again or not needed.
+    pub(crate) fn write_sidecars(&self, upload: UploadId, sidecars: &[Sidecar]) -> io::Result<()> {
+        if sidecars.is_empty() && !self.sidecars(upload).exists() {
+            return Ok(());
+        }
+        let file = File::create(self.sidecars(upload))?;
+        file.write_all_at(&codec::encode(&sidecars), 0)?;
+        file.sync_data()?;
+        File::open(&self.dir)?.sync_all()
+    }
+
+    /// A damaged file does not cost the video: the client reports the sidecars that it lacks.
+    pub(crate) fn read_sidecars(&self, upload: UploadId) -> io::Result<Vec<Sidecar>> {
+        match fs::read(self.sidecars(upload)) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
+            read => Ok(codec::decode(&read?).unwrap_or_default()),
+        }
     }
 
     /// How many bytes of an upload are synced.
@@ -92,7 +118,7 @@ impl Spool {
 
     /// Removes the files of an upload, if there are any.
     pub(crate) fn remove(&self, upload: UploadId) {
-        for path in [self.path(upload), self.marker(upload)] {
+        for path in [self.sidecars(upload), self.path(upload), self.marker(upload)] {
             match fs::remove_file(&path) {
                 Err(error) if error.kind() != ErrorKind::NotFound => {
                     tracing::warn!(%error, path = %path.display(), "cannot remove a spool file");
@@ -105,10 +131,8 @@ impl Spool {
     /// The uploads that have files here.
     pub(crate) fn uploads(&self) -> io::Result<Vec<UploadId>> {
         let name = |entry: io::Result<fs::DirEntry>| entry.ok()?.file_name().into_string().ok();
-        let mut uploads: Vec<UploadId> = fs::read_dir(&self.dir)?
-            .filter_map(name)
-            .filter_map(|name| name.strip_suffix(".synced").unwrap_or(&name).parse().ok())
-            .collect();
+        let mut uploads: Vec<UploadId> =
+            fs::read_dir(&self.dir)?.filter_map(name).filter_map(|name| name.split('.').next()?.parse().ok()).collect();
         uploads.sort_unstable();
         uploads.dedup();
         Ok(uploads)

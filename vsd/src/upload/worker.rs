@@ -7,6 +7,7 @@ use vsd_core::{
     cluster::NodeHost,
     meta::table::UploadRecord,
     upload::{
+        index::keep_indexing,
         lease,
         process::{self, UploadOutcome},
     },
@@ -31,6 +32,12 @@ impl Uploader {
             Err(failure) if failure.code.is_retryable() => warn_scan_failed(&failure),
             scanned => scanned?,
         }
+        let indexer = uploader.clone();
+        uploader.inner.tasks.spawn(async move {
+            let warn =
+                |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
+            indexer.inner.stop.run_until_cancelled(Box::pin(keep_indexing(indexer.host(), warn))).await
+        });
         let scanner = uploader.clone();
         uploader.inner.tasks.spawn(async move {
             loop {

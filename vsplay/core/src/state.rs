@@ -124,10 +124,16 @@ impl Player {
         self.tracks.get(at.track).and_then(|buffer| buffer.timeline.start_time(start)).unwrap_or_default()
     }
 
-    /// Whether the outputs were fed the whole track, up to its end.
+    /// See [`crate::timeline::TrackTimeline::ends_with_still`].
     #[must_use]
-    pub fn is_fed_to_end(&self, track: usize) -> bool {
-        self.tracks.get(track).is_some_and(|buffer| buffer.buffered_to() == Duration::MAX)
+    pub fn ends_with_still(&self, at: ChunkIndex) -> bool {
+        self.tracks.get(at.track).is_some_and(|buffer| buffer.timeline.ends_with_still(at.cursor()))
+    }
+
+    /// Whether nothing of its track is played after this chunk.
+    #[must_use]
+    pub fn is_last_chunk(&self, at: ChunkIndex) -> bool {
+        self.tracks.get(at.track).is_some_and(|buffer| buffer.timeline.is_past_end(buffer.timeline.next(at.cursor())))
     }
 
     /// Whether neither the start nor the end of the video is cut off.

@@ -8,6 +8,11 @@ use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::manifest::{ChunkRef, Part, Segment, Track};
 
+/// A longer segment probably ends with a frame that stands still, so its chunks are all due within this time.
+const MOVING_SEGMENT_US_MAX: u64 = 20_000_000;
+/// A track with fewer frames is a slide show.
+const MOVING_FPS_MILLI_MIN: u32 = 2_000;
+
 /// A position on a track: just before this chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Cursor {
@@ -146,8 +151,16 @@ impl TrackTimeline {
     pub fn start_time(&self, at: Cursor) -> Option<Duration> {
         let (segment, _) = self.segment(at.segment)?;
         let before: u64 = segment.chunks.iter().zip(0..at.chunk).map(|(chunk, _)| u64::from(chunk.bytes)).sum();
-        let into = u128::from(segment.duration_us) * u128::from(before) / u128::from(segment.bytes().max(1));
+        let into = u128::from(segment.duration_us.min(MOVING_SEGMENT_US_MAX)) * u128::from(before)
+            / u128::from(segment.bytes().max(1));
         Some(Duration::from_micros(segment.start_us.saturating_add(u64::try_from(into).unwrap_or(u64::MAX))))
+    }
+
+    /// Whether the frames behind this chunk may come too late for a decoder, which holds back a few.
+    #[must_use]
+    pub fn ends_with_still(&self, at: Cursor) -> bool {
+        let is_long = self.segment(at.segment).is_some_and(|(segment, _)| segment.duration_us > MOVING_SEGMENT_US_MAX);
+        self.next(at).chunk == 0 && (is_long || (1..MOVING_FPS_MILLI_MIN).contains(&self.track.fps_milli))
     }
 
     /// The position after the chunk at `at`.

@@ -16,7 +16,10 @@ use tokio::{
     sync::{mpsc, oneshot, watch},
     task::JoinHandle,
 };
-use vs_core::text::sanitize;
+use vs_core::{
+    media::picture::{Hdr, Picture, deinterlace_filter},
+    text::sanitize,
+};
 
 use super::frame::{Palette, Size, VideoFrame};
 
@@ -52,9 +55,10 @@ pub(crate) struct FfmpegProcess {
 
 impl FfmpegProcess {
     /// Starts decoding and drops the first `skip` frames.
-    pub(crate) fn spawn(size: Size, palette: Palette, skip: u32) -> Result<Self, String> {
+    pub(crate) fn spawn(picture: Picture, size: Size, palette: Palette, skip: u32) -> Result<Self, String> {
         let ffmpeg = find_ffmpeg().ok_or("ffmpeg is not installed")?;
-        let mut child = command(ffmpeg, size).spawn().map_err(|error| format!("cannot start ffmpeg: {error}"))?;
+        let mut child =
+            command(ffmpeg, &filter(picture, size)).spawn().map_err(|error| format!("cannot start ffmpeg: {error}"))?;
         let (Some(stdin), Some(stdout), Some(stderr)) = (child.stdin.take(), child.stdout.take(), child.stderr.take())
         else {
             return Err("ffmpeg has no pipes".to_owned());
@@ -117,24 +121,26 @@ fn kill_group(id: Option<u32>) {
     }
 }
 
-fn command(ffmpeg: PathBuf, size: Size) -> Command {
+fn command(ffmpeg: PathBuf, filter: &str) -> Command {
     let mut command = Command::new("nice");
     command.args(["-n", NICENESS]).arg(ffmpeg);
     command.args(["-nostdin", "-hide_banner", "-loglevel", "error", "-max_alloc", ALLOCATION_BYTES_MAX]);
     command.args(["-protocol_whitelist", "pipe", "-format_whitelist", FORMATS, "-probesize", PROBE_BYTES]);
     command.args(["-max_pixels", PIXELS_MAX, "-f", "mp4", "-i", "pipe:0"]);
-    command.args(["-map", "0:v:0", "-an", "-sn", "-dn", "-vf", &filter(size), "-pix_fmt", "rgb24"]);
+    command.args(["-map", "0:v:0", "-an", "-sn", "-dn", "-vf", filter, "-pix_fmt", "rgb24"]);
     command.args(["-f", "rawvideo", "pipe:1"]);
     command.process_group(0).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
     command
 }
 
-/// Scales to the pane, keeps the display aspect ratio and adds bars.
-fn filter(size: Size) -> String {
+/// Deinterlaces, scales to the pane with the display aspect ratio, tone-maps the few pixels that are left, and adds bars.
+fn filter(picture: Picture, size: Size) -> String {
+    let deinterlace = deinterlace_filter(picture.width, picture.height);
+    let tone_map = picture.hdr.map_or("null".to_owned(), Hdr::tone_map_filter);
     let (w, h) = size.pixels();
     format!(
-        "fps={FRAMES_PER_SECOND},scale=w='max(1,trunc(min({w},{h}*dar)))':h='max(1,trunc(min({h},{w}/dar)))':\
-         flags=area,setsar=1,pad={w}:{h}:(ow-iw)/2:(oh-ih)/2"
+        "{deinterlace},fps={FRAMES_PER_SECOND},scale=w='max(1,trunc(min({w},{h}*dar)))':h='max(1,trunc(min({h},{w}/dar)))':\
+         flags=area,{tone_map},setsar=1,pad={w}:{h}:(ow-iw)/2:(oh-ih)/2"
     )
 }
 
@@ -161,6 +167,10 @@ async fn read(
         if count > skip && frames.send(Arc::new(VideoFrame::encode(size, &rgb, palette))).await.is_err() {
             break;
         }
+    }
+    // the last frame stays, also after a seek into it
+    if (1..=skip).contains(&count) {
+        let _ = frames.send(Arc::new(VideoFrame::encode(size, &rgb, palette))).await;
     }
     count
 }

@@ -1,5 +1,5 @@
-//! Decodes verified chunks to frames, with one ffmpeg process at a time. It is restarted after a seek or a resize, and
-//! when it falls behind.
+//! Decodes verified chunks to frames, with one ffmpeg process at a time. It is restarted after a seek, a resize or a
+//! flush, and when it falls behind.
 //!
 //! Invariants:
 //! - The child gets the init segment of the track and then chunks in play order, from the first chunk of a segment.
@@ -8,6 +8,8 @@
 
 pub(crate) mod ffmpeg;
 pub(crate) mod frame;
+#[cfg(test)]
+mod tests;
 
 use std::{
     collections::VecDeque,
@@ -16,6 +18,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use vs_core::media::picture::Picture;
 
 use ffmpeg::{FRAMES_PER_SECOND, FfmpegProcess};
 use frame::{Palette, Size, VideoFrame};
@@ -29,6 +32,8 @@ struct BufferedChunk {
     segment: u32,
     start: Duration,
     bytes: Bytes,
+    /// The input of a child ends with it.
+    is_flushed: bool,
 }
 
 /// Decodes one video track.
@@ -40,7 +45,6 @@ pub(crate) struct Decoder {
     buffered: VecDeque<BufferedChunk>,
     /// Frames before this are dropped.
     from: Duration,
-    ended: bool,
     child: Option<DecodeRun>,
     shown: Option<Arc<VideoFrame>>,
     error: Option<String>,
@@ -56,6 +60,8 @@ struct DecodeRun {
     ahead: Option<(Duration, Arc<VideoFrame>)>,
     latest: Duration,
     began: Instant,
+    /// The segment with which its input has ended.
+    last_segment: Option<u32>,
 }
 
 impl Decoder {
@@ -66,7 +72,6 @@ impl Decoder {
             size,
             buffered: VecDeque::new(),
             from: Duration::ZERO,
-            ended: false,
             child: None,
             shown: None,
             error: None,
@@ -79,13 +84,15 @@ impl Decoder {
         if let Some(run) = &self.child {
             run.child.feed(bytes.clone());
         }
-        self.buffered.push_back(BufferedChunk { segment, start, bytes });
+        self.buffered.push_back(BufferedChunk { segment, start, bytes, is_flushed: false });
     }
 
-    /// The whole track was fed.
-    pub(crate) fn end_of_track(&mut self) {
-        self.ended = true;
+    /// Makes all frames that were fed come out. The next segment gets a new child.
+    pub(crate) fn flush(&mut self) {
+        let Some(last) = self.buffered.back_mut() else { return };
+        last.is_flushed = true;
         if let Some(run) = &mut self.child {
+            run.last_segment.get_or_insert(last.segment);
             run.child.end();
         }
     }
@@ -94,7 +101,6 @@ impl Decoder {
     pub(crate) fn restart(&mut self, position: Duration) {
         self.stop();
         self.buffered.clear();
-        self.ended = false;
         self.from = position;
         self.error = None;
     }
@@ -113,7 +119,9 @@ impl Decoder {
     pub(crate) fn advance_to(&mut self, position: Duration) -> bool {
         self.drop_before(position);
         self.reaping.retain(|reaping| !reaping.is_finished());
-        if self.is_behind(position) {
+        let last_segment = self.child.as_ref().and_then(|run| run.last_segment);
+        let has_ended = self.buffered.front().zip(last_segment).is_some_and(|(current, last)| current.segment > last);
+        if has_ended || self.is_behind(position) {
             self.from = position;
             self.stop();
         }
@@ -174,15 +182,28 @@ impl Decoder {
         let base = first.start;
         let skip = self.from.saturating_sub(base).as_millis() * u128::from(FRAMES_PER_SECOND) / 1000;
         let skip = u32::try_from(skip).unwrap_or(u32::MAX);
-        match FfmpegProcess::spawn(self.size, self.palette, skip) {
+        match FfmpegProcess::spawn(Picture::from_init(&self.init).unwrap_or_default(), self.size, self.palette, skip) {
             Ok(mut child) => {
                 child.feed(self.init.clone());
-                self.buffered.iter().for_each(|chunk| child.feed(chunk.bytes.clone()));
-                if self.ended {
-                    child.end();
+                let mut last_segment = None;
+                for chunk in &self.buffered {
+                    child.feed(chunk.bytes.clone());
+                    if chunk.is_flushed {
+                        last_segment = Some(chunk.segment);
+                        child.end();
+                        break;
+                    }
                 }
                 let latest = self.from.max(base);
-                self.child = Some(DecodeRun { child, base, frames: skip, ahead: None, latest, began: Instant::now() });
+                self.child = Some(DecodeRun {
+                    child,
+                    base,
+                    frames: skip,
+                    ahead: None,
+                    latest,
+                    began: Instant::now(),
+                    last_segment,
+                });
             }
             Err(error) => self.error = Some(error),
         }

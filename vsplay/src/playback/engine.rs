@@ -285,9 +285,9 @@ impl Engine {
         let is_consumed = self.outputs.feed(at, generation, start, bytes);
         if let Some(decoder) = &mut self.outputs.decoder
             && at.track == 0
-            && self.player.is_fed_to_end(0)
+            && (self.player.is_last_chunk(at) || self.player.ends_with_still(at))
         {
-            decoder.end_of_track();
+            decoder.flush();
         }
         is_consumed.then_some(Event::Consumed { at, generation })
     }

@@ -139,7 +139,7 @@ fn extension(kind: TrackKind) -> &'static str {
         TrackKind::Video => "mp4",
         TrackKind::Audio => "m4a",
         TrackKind::Subtitle => "vtt",
-        TrackKind::Original => "bin",
+        TrackKind::Original | TrackKind::Poster => "bin",
     }
 }
 

@@ -280,7 +280,8 @@ impl Dashboard {
 
     fn scene(&mut self, engine: &Engine) -> Scene {
         self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
-        let consensus = match self.cluster.borrow().clone() {
+        let cluster = self.cluster.borrow().clone();
+        let consensus = match cluster {
             // The state was `age_ms` old when it was sent.
             Some((at, state)) => {
                 let age = at.elapsed() + Duration::from_millis(state.age_ms.unwrap_or(0));

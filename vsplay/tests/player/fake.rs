@@ -291,6 +291,7 @@ fn manifest(tracks: &[Built], nodes: &[Arc<Node>], layout: &Layout, scheme: Sche
         layouts: vec![v1::Layout::from(layout)],
         nodes: ids.zip(nodes).map(info).collect(),
         age_ms: None,
+        poster: None,
     }
 }
 
@@ -380,6 +381,10 @@ impl Meta for Metadata {
             return Err(vs_wire::status_from_failure(&failure));
         }
         Ok(self.manifest.clone().into())
+    }
+
+    async fn get_fragments(&self, _: Request<v1::GetFragmentsRequest>) -> RpcResult<v1::GetFragmentsResponse> {
+        Err(Status::unimplemented("not needed here"))
     }
 
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> RpcResult<v1::GetPartResponse> {

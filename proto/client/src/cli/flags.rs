@@ -7,6 +7,7 @@
 use std::{sync::LazyLock, time::Duration};
 
 use clap::{Args, Command};
+use vs_core::limit::DEFAULT_PORT;
 use vs_core::unit::{InvalidQuantity, parse_duration};
 
 use super::choice::ColorWhen;
@@ -59,8 +60,19 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
         return Err("name at least one HOST:PORT".to_owned());
     }
     match list.iter().find(|addr| !is_host_port(addr)) {
-        Some(bad) => Err(format!("`{bad}` is not HOST:PORT")),
+        Some(bad) => Err(not_host_port(bad)),
         None => Ok(Endpoints(list)),
+    }
+}
+
+/// The message for an invalid address, with the right form if it lacks the brackets of IPv6.
+#[must_use]
+pub fn not_host_port(addr: &str) -> String {
+    let with_port = addr.rsplit_once(':').map(|(host, port)| format!("[{host}]:{port}"));
+    let mut meant = with_port.into_iter().chain([format!("[{addr}]:{DEFAULT_PORT}"), format!("{addr}:{DEFAULT_PORT}")]);
+    match meant.find(|meant| is_host_port(meant)) {
+        Some(meant) => format!("`{addr}` is not HOST:PORT; write `{meant}`"),
+        None => format!("`{addr}` is not HOST:PORT, as in 10.0.0.11:{DEFAULT_PORT}"),
     }
 }
 

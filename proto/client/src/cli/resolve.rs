@@ -1,4 +1,4 @@
-//! Resolves settings to the first value of flag, environment, context, file and default, and `@last` to the newest video.
+//! Resolves settings to the first value of flag, environment, context, file and default, and `@last` to the last upload.
 
 use std::time::Duration;
 
@@ -22,10 +22,10 @@ use crate::connect::{
     failover::FailoverClient,
 };
 
-/// The name of the newest video.
+/// The name of the last upload.
 pub const LAST_VIDEO: &str = "@last";
 
-/// The id of the newest video for `@last`. Other names are left to the server, which knows ids, prefixes and titles.
+/// The id of the last upload for `@last`. Other names are left to the server, which knows ids, prefixes and titles.
 ///
 /// # Errors
 /// The server's, or `NotFound` when there is no video.
@@ -51,6 +51,9 @@ pub async fn resolve_video(
         };
         let ask = |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = cluster.query(deadline, request, ask).await?.value;
+        if !page.uploaded_again.is_empty() {
+            return Ok(page.uploaded_again);
+        }
         newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
         page_token = page.next_page_token;
         // a cluster that is not upgraded yet lists by id

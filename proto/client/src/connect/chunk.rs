@@ -1,7 +1,7 @@
 //! Chunk transfers over plain HTTP/1.1, with connections kept open.
 
 use std::{
-    net::IpAddr,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr},
     time::{Duration, Instant},
 };
 
@@ -92,7 +92,12 @@ impl ChunkClient {
     #[must_use]
     pub fn with_local_address(ip: Option<IpAddr>) -> Self {
         let mut connector = HttpConnector::new();
-        connector.set_local_address(ip);
+        // with one local address only that family of a name's addresses would be tried
+        match ip {
+            Some(IpAddr::V4(ip)) => connector.set_local_addresses(ip, Ipv6Addr::UNSPECIFIED),
+            Some(IpAddr::V6(ip)) => connector.set_local_addresses(Ipv4Addr::UNSPECIFIED, ip),
+            None => {}
+        }
         let http = HttpClient::builder(TokioExecutor::new())
             .pool_timer(TokioTimer::new())
             .pool_idle_timeout(IDLE_TIMEOUT)

@@ -77,7 +77,13 @@ impl VideoManifest {
         let manifest = cluster.query(deadline, request, ask).await?.value;
         let invalid = |error: vs_wire::InvalidMessage| invalid_manifest(&error.to_string());
         let video = manifest.video.ok_or_else(|| invalid_manifest("a manifest without its video"))?;
-        let tracks = manifest.tracks.into_iter().map(Track::try_from).collect::<Result<_, _>>().map_err(invalid)?;
+        let tracks = manifest
+            .tracks
+            .into_iter()
+            .chain(manifest.poster)
+            .map(Track::try_from)
+            .collect::<Result<_, _>>()
+            .map_err(invalid)?;
         let layouts = manifest.layouts.into_iter().map(Layout::try_from).collect::<Result<_, _>>().map_err(invalid)?;
         Ok(Self {
             id: video.id.parse().map_err(|_| invalid_manifest("a video without an id"))?,

@@ -234,6 +234,17 @@ pub struct Video {
     /// Only in answers to changes: what purging it frees.
     #[prost(message, optional, tag = "19")]
     pub reclaim: ::core::option::Option<Reclaim>,
+    /// Of the first video track, as in TrackInfo.
+    #[prost(uint32, tag = "20")]
+    pub width: u32,
+    #[prost(uint32, tag = "21")]
+    pub height: u32,
+    /// How much earlier the file ends than its header says.
+    #[prost(uint64, tag = "22")]
+    pub missing_ms: u64,
+    /// When the uploaded file was last modified; 0 if unknown.
+    #[prost(uint64, tag = "23")]
+    pub file_modified_ms: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Reclaim {
@@ -282,6 +293,9 @@ pub struct ListVideosResponse {
     /// Otherwise the items are in the order of their ids.
     #[prost(bool, tag = "4")]
     pub newest_first: bool,
+    /// The id of the video that the last upload was answered with, if the library had it already.
+    #[prost(string, tag = "5")]
+    pub uploaded_again: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetVideoRequest {
@@ -347,7 +361,7 @@ pub struct SourceStream {
 pub struct TrackInfo {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// original, video, audio or subtitle.
+    /// original, video, audio, subtitle or poster.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -356,6 +370,7 @@ pub struct TrackInfo {
     pub language: ::prost::alloc::string::String,
     #[prost(string, tag = "5")]
     pub transcoded_from: ::prost::alloc::string::String,
+    /// As seen: turned, and with square pixels.
     #[prost(uint32, tag = "6")]
     pub width: u32,
     #[prost(uint32, tag = "7")]
@@ -378,6 +393,9 @@ pub struct TrackInfo {
     pub chunks: u64,
     #[prost(bytes = "vec", tag = "16")]
     pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// PQ, HLG or empty.
+    #[prost(string, tag = "17")]
+    pub hdr: ::prost::alloc::string::String,
 }
 /// Health of a video's chunks, as their nodes report it now.
 /// Counted in data chunks; all chunks of a stripe have the state of the stripe.
@@ -447,6 +465,9 @@ pub struct Manifest {
     pub nodes: ::prost::alloc::vec::Vec<NodeInfo>,
     #[prost(uint64, optional, tag = "9")]
     pub age_ms: ::core::option::Option<u64>,
+    /// Not among `tracks`, because earlier clients refuse kinds that they do not know.
+    #[prost(message, optional, tag = "10")]
+    pub poster: ::core::option::Option<ManifestTrack>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -487,6 +508,35 @@ pub struct GetPartRequest {
 pub struct GetPartResponse {
     #[prost(bytes = "vec", tag = "1")]
     pub part: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetFragmentsRequest {
+    #[prost(uint64, tag = "1")]
+    pub asset: u64,
+    #[prost(string, tag = "2")]
+    pub track: ::prost::alloc::string::String,
+    /// The number of a segment, divided by 64.
+    #[prost(uint32, tag = "3")]
+    pub page: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetFragmentsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub fragments: ::prost::alloc::vec::Vec<Fragment>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Fragment {
+    #[prost(uint32, tag = "1")]
+    pub segment: u32,
+    /// Bytes of the segment before it.
+    #[prost(uint32, tag = "2")]
+    pub offset: u32,
+    /// When its earliest frame is shown.
+    #[prost(uint64, tag = "3")]
+    pub time_us: u64,
+    /// key, recovery_point or dependent.
+    #[prost(string, tag = "4")]
+    pub start: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Layout {
@@ -854,6 +904,28 @@ pub mod meta_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetPart"));
             self.inner.unary(req, path, codec).await
         }
+        /// The fragments of 64 segments of a video or audio track. Not found while a video of an earlier release is not indexed yet.
+        pub async fn get_fragments(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetFragmentsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetFragmentsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/GetFragments");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "GetFragments"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Opens a client session. Mutating calls carry the metadata `vs-client` (the session's UUID) and `vs-seq` (1, 2, 3 …,
         /// one call at a time). A call retried with the same number, on any node, is applied once and returns the original
         /// response.
@@ -1018,6 +1090,14 @@ pub mod meta_server {
             &self,
             request: tonic::Request<super::GetPartRequest>,
         ) -> std::result::Result<tonic::Response<super::GetPartResponse>, tonic::Status>;
+        /// The fragments of 64 segments of a video or audio track. Not found while a video of an earlier release is not indexed yet.
+        async fn get_fragments(
+            &self,
+            request: tonic::Request<super::GetFragmentsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetFragmentsResponse>,
+            tonic::Status,
+        >;
         /// Opens a client session. Mutating calls carry the metadata `vs-client` (the session's UUID) and `vs-seq` (1, 2, 3 …,
         /// one call at a time). A call retried with the same number, on any node, is applied once and returns the original
         /// response.
@@ -1464,6 +1544,49 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPartSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Meta/GetFragments" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetFragmentsSvc<T: Meta>(pub Arc<T>);
+                    impl<T: Meta> tonic::server::UnaryService<super::GetFragmentsRequest>
+                    for GetFragmentsSvc<T> {
+                        type Response = super::GetFragmentsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetFragmentsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Meta>::get_fragments(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetFragmentsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -7437,6 +7560,9 @@ pub struct BeginRequest {
     pub redundancy: ::prost::alloc::string::String,
     #[prost(enumeration = "OnDuplicate", tag = "11")]
     pub on_duplicate: i32,
+    /// When the file was last modified; 0 if unknown.
+    #[prost(uint64, tag = "12")]
+    pub file_modified_ms: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BeginResponse {
@@ -7460,7 +7586,7 @@ pub struct AppendResponse {
     #[prost(uint64, tag = "1")]
     pub durable_offset: u64,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FinishRequest {
     #[prost(string, tag = "1")]
     pub upload: ::prost::alloc::string::String,
@@ -7470,6 +7596,19 @@ pub struct FinishRequest {
     /// Optional; a mismatch is refused.
     #[prost(bytes = "vec", tag = "3")]
     pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// At most 50, with 15 MiB together. They become tracks, unless the library has the file already.
+    #[prost(message, repeated, tag = "4")]
+    pub sidecars: ::prost::alloc::vec::Vec<Sidecar>,
+}
+/// A file that belongs to the video.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Sidecar {
+    /// Subtitles in WebVTT, or a poster in JPEG, PNG or WebP.
+    #[prost(bytes = "vec", tag = "1")]
+    pub data: ::prost::alloc::vec::Vec<u8>,
+    /// Of subtitles, if known.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SessionRef {
@@ -7540,6 +7679,18 @@ pub struct Session {
     pub quorum: u32,
     #[prost(uint32, tag = "24")]
     pub replicas: u32,
+    /// The library had the file in its trash, and has taken it out.
+    #[prost(bool, tag = "25")]
+    pub restored: bool,
+    /// As in Video.
+    #[prost(uint64, tag = "26")]
+    pub missing_ms: u64,
+    /// The SHA-256 of each subtitle track and poster of the finished video.
+    #[prost(bytes = "vec", repeated, tag = "27")]
+    pub sidecar_hashes: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
+    /// Sound or picture that is damaged, or is in the original only.
+    #[prost(string, repeated, tag = "28")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {

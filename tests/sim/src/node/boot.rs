@@ -3,6 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use vs_core::id::{DirId, NodeId};
+use vsd_core::upload::index::keep_indexing;
 use vsd_core::{
     cluster::{MetaState, NodeHost},
     meta::{
@@ -88,7 +89,12 @@ impl World {
 }
 
 pub(crate) fn spec(machine: &Machine) -> NodeSpec {
-    NodeSpec { addr: machine.addr(), zone: machine.zone.clone(), roles: Role::ALL.into(), version: String::new() }
+    NodeSpec {
+        addr: machine.addr(),
+        zone: machine.zone.clone(),
+        roles: Role::ALL.into(),
+        version: NodeSpec::own_version(),
+    }
 }
 
 /// A machine's disks as reported to the cluster.
@@ -149,6 +155,10 @@ impl Node {
         self.world.begin(self.process, Arc::clone(&self).run_gc());
         self.world.begin(self.process, Arc::clone(&self).keep_finishing_uploads());
         self.world.begin(self.process, Arc::clone(&self).report_disk_faults());
+        let node = Arc::clone(&self);
+        self.world.begin(self.process, async move {
+            keep_indexing(&*node, |asset, why| node.say(|| format!("index of {asset}: {why}"))).await
+        });
         self.begin_background();
     }
 

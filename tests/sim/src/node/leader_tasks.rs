@@ -8,7 +8,7 @@ use vsd_core::{
     layout::next_layout::{LayoutPlanner, NextLayout, NodeObservation},
     meta::{
         Command, TableError,
-        apply::{has_pending_expiry, is_housekeeping_due},
+        apply::{has_pending_expiry, is_housekeeping_due, next_upgrade_step},
         table::{LeaderTerm, Response, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
@@ -23,6 +23,7 @@ const TICK: Duration = Duration::from_secs(1);
 const TICK_IDLE: Duration = Duration::from_millis(1_900);
 /// Housekeeping steps between two ticks.
 const STEPS_MAX: u32 = 20;
+const UPGRADE_DELAY_S_MAX: u64 = 60;
 /// How often members and layout are checked.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A learner may vote when it is at most this many entries behind.
@@ -58,6 +59,11 @@ impl Node {
     }
 
     async fn housekeep(&self) {
+        // not at once, so that videos are stored by both command versions
+        let step = next_upgrade_step(&**self.replica().tables()).ok().flatten();
+        if let Some(step) = step.filter(|_| self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX) {
+            let _ = self.propose(step).await;
+        }
         for _ in 0..STEPS_MAX {
             if !is_housekeeping_due(&**self.replica().tables()).unwrap_or(false) {
                 break;

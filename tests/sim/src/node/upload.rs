@@ -13,6 +13,7 @@ use vsd_core::{
         host::{ProcessError, Program, UploadEvent, UploadHost},
         lease::scan_uploads,
         process::{self, UploadOutcome},
+        sidecar::Sidecar,
         track_plan::{MediaPlan, TrackPlan, plan_media},
     },
 };
@@ -155,20 +156,24 @@ impl UploadHost for SimUploadHost {
         plan_media(output.as_bytes()).map_err(|why| ProcessError::Failed(why.to_string()))
     }
 
-    fn start_process(&self, track: &TrackPlan) -> Result<SimProcess, Failure> {
-        let file = self.file()?;
-        let mut output = Bytes::from(file.output(track));
-        let mut rng = self.rng(&track.track.name);
-        let (ended, until) = if rng.permille(KILLED_PERMILLE) {
-            (Err(killed()), rng.below(output.len()))
-        } else {
-            (Ok(()), output.len())
-        };
-        output.truncate(until);
+    async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
+        Ok(Vec::new())
+    }
+
+    async fn start_process(&self, _: &MediaPlan, tracks: &[TrackPlan]) -> Result<SimProcess, Failure> {
+        let (file, mut rng) = (self.file()?, self.rng("ffmpeg"));
+        let mut outputs: Vec<_> = tracks.iter().map(|track| Bytes::from(file.output(track))).enumerate().collect();
         let mut pieces = VecDeque::new();
-        while !output.is_empty() {
+        while !outputs.is_empty() {
+            let next = rng.below(outputs.len());
+            let (at, output) = &mut outputs[next];
             let bytes = usize::try_from(rng.between(OUTPUT_BYTES.0, OUTPUT_BYTES.1)).unwrap_or(1);
-            pieces.push_back(output.split_to(bytes.min(output.len())));
+            pieces.push_back((*at, output.split_to(bytes.min(output.len()))));
+            outputs.retain(|(_, output)| !output.is_empty());
+        }
+        let ended = if rng.permille(KILLED_PERMILLE) { Err(killed()) } else { Ok(false) };
+        if ended.is_err() {
+            pieces.truncate(rng.below(pieces.len()));
         }
         Ok(SimProcess { node: Arc::clone(&self.node), pieces, pause: file.cutting(), ended })
     }
@@ -187,18 +192,18 @@ impl UploadHost for SimUploadHost {
 /// A simulated ffmpeg.
 struct SimProcess {
     node: Arc<Node>,
-    pieces: VecDeque<Bytes>,
+    pieces: VecDeque<(usize, Bytes)>,
     pause: Duration,
-    ended: Result<(), ProcessError>,
+    ended: Result<bool, ProcessError>,
 }
 
 impl Program for SimProcess {
-    async fn read(&mut self) -> Result<Bytes, ProcessError> {
+    async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
         self.node.sleep(self.pause).await;
-        Ok(self.pieces.pop_front().unwrap_or_default())
+        Ok(self.pieces.pop_front())
     }
 
-    async fn wait(&mut self) -> Result<(), ProcessError> {
+    async fn wait(&mut self) -> Result<bool, ProcessError> {
         self.ended.clone()
     }
 

@@ -7,6 +7,7 @@ use std::{
     fs::{self, File, OpenOptions, TryLockError},
     io::{self, Read, Seek, Write},
     path::{Path, PathBuf},
+    time::{Duration, UNIX_EPOCH},
 };
 
 use futures::{StreamExt, TryStreamExt, stream};
@@ -98,6 +99,10 @@ pub(super) async fn to_file(
     let mut sink = Sink::File { file, path: part.clone() };
     TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
     if let Sink::File { file, .. } = &sink {
+        let video = &reader.manifest().video;
+        let modified_ms = if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
+        // some network shares refuse dates
+        let _ = file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
         file.sync_all().map_err(fail)?;
     }
     put_in_place(&part, dest, mode.force)?;

@@ -20,7 +20,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     manifest::{ORIGINAL_TRACK, Track},
-    text::sanitize,
+    text::{fold, is_same_text, sanitize},
 };
 use vs_wire::v1;
 
@@ -130,11 +130,13 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
         let get = |client: Client, request| async move { client.meta().get_video(request).await };
         Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
     };
-    let is_file_name = |video: &v1::Video, word: &str| video.file_name == word && video.title != word;
+    let is_file_name = |video: &v1::Video, word: &str| fold(&video.file_name) == fold(word) && video.title != word;
     match get(second).await {
         Ok(video) if is_file_name(&video, second) => {
             get(first).await.map(|other| other.id != video.id && is_file_name(&other, first))
         }
+        // a title in another case has always been a file here
+        Ok(video) if fold(&video.title) == fold(second) && !is_same_text(&video.title, second) => Ok(false),
         Ok(video) => Ok(second == LAST_VIDEO || get(first).await?.id != video.id),
         Err(failure) if failure.code == ErrorCode::Ambiguous => {
             Ok(second.rsplit_once('.').is_none_or(|(_, extension)| extension.contains(' '))

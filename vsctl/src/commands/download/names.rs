@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use vs_core::{
-    manifest::{ORIGINAL_TRACK, Track},
+    manifest::{ORIGINAL_TRACK, POSTER_TRACK, Track},
     text::sanitize,
 };
 use vs_wire::v1;
@@ -31,6 +31,7 @@ fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) {
     let ending = match (track.name.as_str(), split) {
         (ORIGINAL_TRACK, Some((_, extension))) => format!(".{}", safe_name(extension)),
         (ORIGINAL_TRACK, None) => String::new(),
+        (POSTER_TRACK, _) => format!("-poster.{}", safe_name(&track.codec.replace("mjpeg", "jpg"))),
         (name, _) if track.init.is_empty() => format!(".{name}.vtt"),
         (name, _) => format!(".{name}.mp4"),
     };

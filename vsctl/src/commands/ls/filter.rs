@@ -8,6 +8,7 @@ use std::cmp::Ordering;
 use serde_json::Value;
 use vs_core::{
     error::{ErrorCode, Failure},
+    text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
 };
 use vs_wire::v1::{self, VideoStatus};
@@ -57,7 +58,7 @@ struct Condition {
 pub(crate) struct Filter {
     conditions: Vec<Condition>,
     tags: Vec<(String, Option<String>)>,
-    /// In lower case.
+    /// Folded.
     words: Vec<String>,
 }
 
@@ -115,19 +116,21 @@ impl Filter {
     pub(crate) fn matches(&self, video: &v1::Video, row: &Value) -> bool {
         let holds = |condition: &Condition| condition.holds(&row[condition.key.as_str()]);
         let tagged = |(key, value): &(String, Option<String>)| {
-            video.tags.iter().any(|tag| tag.key == *key && value.as_ref().is_none_or(|value| tag.value == *value))
+            video.tags.iter().any(|tag| {
+                is_same_text(&tag.key, key) && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
+            })
         };
         self.conditions.iter().all(holds) && self.tags.iter().all(tagged) && self.has_words(video)
     }
 
     /// Also requires each of these words, in any case, in the title, the description, a tag or the name of the file.
     pub(crate) fn with_words(self, words: &[String]) -> Self {
-        Self { words: words.iter().flat_map(|words| words.split_whitespace()).map(str::to_lowercase).collect(), ..self }
+        Self { words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(), ..self }
     }
 
     fn has_words(&self, video: &v1::Video) -> bool {
         self.words.iter().all(|word| {
-            let has = |text: &String| text.to_lowercase().contains(word);
+            let has = |text: &String| fold(text).contains(word);
             [&video.title, &video.description, &video.file_name].into_iter().any(has)
                 || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
         })
@@ -140,8 +143,9 @@ impl Condition {
         let order = match &self.operand {
             Operand::Number(operand) => value.as_u64().unwrap_or(0).cmp(operand),
             Operand::Text(operand) if self.op == CompareOp::Contains => {
-                return text.to_lowercase().contains(&operand.to_lowercase());
+                return fold(text).contains(&fold(operand));
             }
+            Operand::Text(operand) if self.key == "title" => fold(text).cmp(&fold(operand)),
             Operand::Text(operand) => text.cmp(operand.as_str()),
         };
         match self.op {
@@ -165,8 +169,10 @@ fn split(part: &str) -> Option<(&str, CompareOp, &str)> {
 fn parse_operand(key: &str, value: &str) -> Result<Operand, String> {
     let number = value.parse::<u64>();
     match key {
-        "views" | "tracks" => number.map(Operand::Number).map_err(|_| format!("`{value}` is not a number")),
-        "duration_ms" => match number {
+        "views" | "tracks" | "width" | "height" => {
+            number.map(Operand::Number).map_err(|_| format!("`{value}` is not a number"))
+        }
+        "duration_ms" | "missing_ms" => match number {
             Ok(ms) => Ok(Operand::Number(ms)),
             Err(_) => parse_duration(value)
                 .map(|duration| Operand::Number(crate::app::millis(duration)))
@@ -229,7 +235,7 @@ impl Sort {
 fn compare(a: &Value, b: &Value) -> Ordering {
     match (a.as_u64(), b.as_u64()) {
         (Some(a), Some(b)) => a.cmp(&b),
-        _ => a.as_str().unwrap_or_default().to_lowercase().cmp(&b.as_str().unwrap_or_default().to_lowercase()),
+        _ => fold(a.as_str().unwrap_or_default()).cmp(&fold(b.as_str().unwrap_or_default())),
     }
 }
 

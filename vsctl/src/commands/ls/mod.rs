@@ -33,8 +33,8 @@ Examples:
   vsctl ls -q --filter tag=genre=short | xargs -n1 vsctl download
 
 Keys: id title status duration_ms views scheme logical_bytes physical_bytes
-created_at tracks, and tag=K or tag=K=V. Operators: = != > >= < <= and ~ for
-contains. Videos in the trash are listed with status=trashed only.";
+created_at tracks width height missing_ms, and tag=K or tag=K=V. Operators:
+= != > >= < <= and ~ for contains. The trash is listed with status=trashed only.";
 
 pub(crate) const FIND_AFTER_HELP: &str = "\
 Examples:
@@ -43,8 +43,6 @@ Examples:
 
 /// How often `--watch` reads the list.
 const WATCH_INTERVAL: Duration = Duration::from_secs(2);
-/// Default number of videos to list.
-const LIMIT: u32 = 100;
 
 /// List videos, newest first
 #[derive(Args, Debug, Default)]
@@ -59,9 +57,9 @@ pub(crate) struct LsArgs {
     /// Sort by this key; -KEY for the greatest first
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
     sort: Option<String>,
-    /// List at most this many
-    #[arg(long, value_name = "N", default_value_t = LIMIT, value_parser = clap::value_parser!(u32).range(1..))]
-    limit: u32,
+    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: Option<u32>,
     /// Continue from the previous page's `next` token
     #[arg(long, value_name = "TOKEN")]
     page_token: Option<String>,
@@ -72,7 +70,7 @@ pub(crate) struct LsArgs {
 
 impl LsArgs {
     pub(super) fn whole_trash() -> Self {
-        Self { filter: "status=trashed".to_owned(), limit: u32::MAX, ..Self::default() }
+        Self { filter: "status=trashed".to_owned(), limit: Some(u32::MAX), ..Self::default() }
     }
 }
 
@@ -101,7 +99,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     let query = Query {
         filter: Filter::parse(&args.filter)?.with_words(&args.words),
         sort: args.sort.as_deref().map(Sort::parse).transpose()?,
-        limit: usize::try_from(args.limit).unwrap_or(usize::MAX),
+        limit: usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX),
         from: args.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
     };
     if args.watch {

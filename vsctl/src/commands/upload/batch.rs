@@ -15,14 +15,14 @@ use futures::{StreamExt, stream};
 use vs_client::cli::{OutputFormat, config_file, print_failure};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::sanitize,
+    text::{counted, sanitize},
     unit::human_bytes,
 };
 
 use super::{
     files::{Input, InputResult},
     one_file::{DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
-    options::{OnDuplicate, Redundancy, VideoOptions},
+    options::{Redundancy, VideoOptions},
     resume::{delete_finished, records_of_other_clusters},
     source::FileSource,
 };
@@ -34,7 +34,7 @@ use crate::{
 
 /// Rejects files that cannot be uploaded, before the cluster is asked.
 pub(crate) fn validate_input(input: InputResult) -> InputResult {
-    if let Ok(Input::File(path)) = &input
+    if let Ok(Input::File(path, _)) = &input
         && let Err(failure) = FileSource::open(path)
     {
         return Err((path.display().to_string(), failure));
@@ -47,10 +47,12 @@ pub(crate) fn print_upload_plan(inputs: Vec<InputResult>, options: &VideoOptions
     let (mut failures, mut planned) = (Vec::new(), 0);
     for input in inputs {
         let described = input.map_err(|(_, failure)| failure).and_then(|input| match &input {
-            Input::File(path) => {
+            Input::File(path, sidecars) => {
                 let size = human_bytes(FileSource::open(path)?.version.size);
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                Ok(format!("{} ({size}) as {}", input.name(), options.for_file(path, &[]).title_of(&name)))
+                let with: String =
+                    sidecars.iter().map(|sidecar| format!(", with {}", sidecar.path.display())).collect();
+                Ok(format!("{} ({size}) as {}{with}", input.name(), options.for_file(path, &[]).title_of(&name)))
             }
             Input::Stdin => Ok(format!("standard input as {}", options.title_of("stdin"))),
         });
@@ -70,6 +72,8 @@ pub(crate) struct Batch {
     pub(crate) jobs: usize,
     pub(crate) continue_on_error: bool,
     pub(crate) id_file: Option<Mutex<File>>,
+    /// Files in the folders that are no videos.
+    pub(crate) other_files: usize,
 }
 
 #[derive(Default)]
@@ -78,6 +82,10 @@ struct BatchResult {
     done: usize,
     first_failure: Option<Failure>,
     failed: usize,
+    /// Done without a change, because the library had them.
+    known: usize,
+    /// A line for each file that was not simply uploaded.
+    notes: String,
     records: Vec<PathBuf>,
     /// Whether a file failed for a reason that may pass.
     is_worth_resuming: bool,
@@ -126,7 +134,7 @@ impl Batch {
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
-        if total > 1 {
+        if total > 1 || self.other_files > 0 {
             app.print_message(&self.summary(&result, total));
         }
         self.exit_code(result, total)
@@ -135,7 +143,7 @@ impl Batch {
     /// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
     fn check_same_cluster(&self, inputs: &[InputResult], app: &App) -> Result<(), Failure> {
         let (Ok(dir), Ok(now)) = (config_file::state_dir(), self.transfer.cluster.parse()) else { return Ok(()) };
-        let path = |input: &Input| if let Input::File(path) = input { path.canonicalize().ok() } else { None };
+        let path = |input: &Input| if let Input::File(path, _) = input { path.canonicalize().ok() } else { None };
         let paths: HashSet<_> = inputs.iter().flatten().filter_map(path).collect();
         for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value) {
             let Some(cluster) = record.cluster.filter(|_| paths.contains(&record.path)) else { continue };
@@ -152,25 +160,19 @@ impl Batch {
         Ok(())
     }
 
-    /// How many files ended how, and each that was skipped or failed with its reason.
+    /// How many files ended how, and each that was not simply uploaded.
     fn summary(&self, result: &BatchResult, total: usize) -> String {
-        let is_skipping = self.transfer.options.on_duplicate == OnDuplicate::Skip;
-        let skipped: Vec<_> =
-            result.rows.iter().filter(|row| is_skipping && row.deduplicated && row.error.is_none()).collect();
-        let mut text = format!(
-            "{total} files: {} done, {} skipped, {} failed",
-            result.done - skipped.len(),
-            skipped.len(),
-            result.failed
-        );
-        if result.rows.len() < total {
-            text += &format!(", {} left", total - result.rows.len());
+        let counts =
+            [(result.known, "already in the library"), (result.failed, "failed"), (total - result.rows.len(), "left")];
+        let mut text = format!("{} uploaded", result.done - result.known);
+        text.extend(counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!(", {count} {what}")));
+        if self.other_files > 0 {
+            text += &format!(", {} skipped", counted(self.other_files, "other file"));
         }
-        let failed = result.rows.iter().filter_map(|row| Some(("failed ", row, row.error.as_deref()?)));
-        for (outcome, row, why) in skipped.into_iter().map(|row| ("skipped", row, DUPLICATE)).chain(failed) {
-            text += &format!("\n  {outcome}  {}: {}", sanitize(&row.path), sanitize(why));
+        if let sidecars @ 1.. = result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len() {
+            text += &format!(" ({sidecars} kept as subtitles or posters)");
         }
-        text
+        text + &result.notes
     }
 
     /// Reports the outcome of one file at once.
@@ -188,6 +190,9 @@ impl Batch {
             }
             print_failure(&failure, app.connection.color.value);
         }
+        for warning in &row.warnings {
+            app.print_message(&sanitize(&format!("! {}: {warning}", row.path)));
+        }
         let redundancy = self.transfer.options.redundancy;
         if let Some(id) = row.video_id.as_ref().filter(|_| row.deduplicated && redundancy != Redundancy::Auto) {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
@@ -198,6 +203,9 @@ impl Batch {
             OutputFormat::Name if outcome.failure.is_none() => output::append(&app.style, &UPLOAD_OUTCOMES, &[row]),
             OutputFormat::Table if app.style.columns.is_empty() && outcome.failure.is_none() => {
                 output::write(&format!("{}\n", outcome.summary(&app.style)))?;
+                if !row.sidecars.is_empty() {
+                    app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
+                }
                 if let Some(id) = row.video_id.filter(|_| row.status == Some("ready")) {
                     app.print_message(&format!("  play: vsplay {}", short_id(&id)));
                 }
@@ -227,7 +235,16 @@ impl Batch {
 
 impl BatchResult {
     fn add(&mut self, outcome: UploadOutcome) {
-        self.rows.push(UploadOutcomeRow::new(&outcome));
+        let row = UploadOutcomeRow::new(&outcome);
+        let known = outcome.duplicate_note().filter(|_| !row.restored && !outcome.is_new_video && row.error.is_none());
+        self.known += usize::from(known.is_some());
+        for (label, notes) in
+            [("known  ", known.as_slice()), ("warning", &row.warnings), ("failed ", row.error.as_slice())]
+        {
+            self.notes
+                .extend(notes.iter().map(|note| format!("\n  {label}  {}: {}", sanitize(&row.path), sanitize(note))));
+        }
+        self.rows.push(row);
         self.records.extend(outcome.record);
         match outcome.failure {
             Some(failure) => {

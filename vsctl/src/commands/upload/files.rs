@@ -1,4 +1,4 @@
-//! Finds the files to upload: those that were named, those in a list, and with `-r` those in folders.
+//! Finds the files to upload: those that were named, those in a list, and with `-r` the videos in folders.
 
 use std::{
     ffi::OsString,
@@ -9,16 +9,39 @@ use std::{
 };
 
 use globset::{GlobBuilder, GlobMatcher};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::{counted, sanitize},
+};
 
+use super::{
+    content::is_media,
+    dvd,
+    sidecars::{SidecarFile, SidecarFinder},
+};
 use crate::output::human::shell_quote_path;
 
 /// Longest list of `--files-from`, in bytes.
 const LIST_BYTES_MAX: u64 = 64 << 20;
+/// Thumbnails, snapshots and deleted files of NAS systems, Windows and macOS, in lower case.
+const SYSTEM_FOLDERS: [&str; 11] = [
+    "@eadir",
+    "#recycle",
+    "#snapshot",
+    "@recycle",
+    "@recently-snapshot",
+    "@__thumb",
+    "$recycle.bin",
+    "recycler",
+    "system volume information",
+    "lost+found",
+    "__macosx",
+];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
-    File(PathBuf),
+    /// A file or the folder of a DVD, with the subtitles and the poster beside it.
+    File(PathBuf, Vec<SidecarFile>),
     Stdin,
 }
 
@@ -26,7 +49,7 @@ impl Input {
     /// The name that the user gave.
     pub(crate) fn name(&self) -> String {
         match self {
-            Self::File(path) => path.display().to_string(),
+            Self::File(path, _) => path.display().to_string(),
             Self::Stdin => "-".to_owned(),
         }
     }
@@ -67,33 +90,50 @@ impl FilePattern {
 /// An input, or a name that is none and why.
 pub(crate) type InputResult = Result<Input, (String, Failure)>;
 
+#[derive(Debug, Default)]
+pub(crate) struct FoundFiles {
+    pub(crate) inputs: Vec<InputResult>,
+    /// Files in folders that are no videos, or are hidden. Of a hidden folder only the top level is counted.
+    pub(crate) others: usize,
+    pub(crate) warnings: Vec<String>,
+}
+
 /// All inputs in the order of the command line; those in folders are sorted by name.
 pub(crate) fn collect_inputs(
     paths: &[PathBuf],
     files_from: Option<&Path>,
     options: &FolderOptions,
-) -> Result<Vec<InputResult>, Failure> {
+) -> Result<FoundFiles, Failure> {
     let listed = files_from.map(read_list).transpose()?.unwrap_or_default();
-    let mut found = Vec::new();
+    let mut found = FoundFiles::default();
     for path in paths.iter().chain(&listed) {
         if path.as_os_str() == "-" {
-            found.push(Ok(Input::Stdin));
+            found.inputs.push(Ok(Input::Stdin));
         } else if !path.is_dir() {
-            found.push(Ok(Input::File(path.clone())));
+            found.add(path.clone());
         } else if options.recursive {
-            found.extend(files_in(path, options));
-        } else {
+            found.add_tree(path, options);
+        } else if !found.add_dvd(path, |_| true) {
             let shown = path.display().to_string();
             let failure = Failure::new(ErrorCode::Invalid, format!("{shown} is a directory"))
                 .hint(format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)));
-            found.push(Err((shown, failure)));
+            found.inputs.push(Err((shown, failure)));
         }
     }
-    if found.iter().filter(|found| matches!(found, Ok(Input::Stdin))).count() > 1 {
+    if found.inputs.iter().filter(|found| matches!(found, Ok(Input::Stdin))).count() > 1 {
         return Err(Failure::new(ErrorCode::Invalid, "standard input can be uploaded once only"));
     }
-    if found.is_empty() {
-        return Err(Failure::new(ErrorCode::NotFound, "no file to upload").because("no folder or list named any"));
+    if found.inputs.is_empty() {
+        let why = format!("no folder or list has a video; {} skipped", counted(found.others, "other file"));
+        return Err(Failure::new(ErrorCode::NotFound, "no file to upload").because(why));
+    }
+    let mut finder = SidecarFinder::default();
+    for input in found.inputs.iter_mut().flatten() {
+        if let Input::File(path, sidecars) = input {
+            let root = paths.iter().find(|root| path.starts_with(root)).unwrap_or(path);
+            *sidecars = finder.find(path);
+            sidecars.retain(|sidecar| !matches_any(&options.exclude, root, &sidecar.path));
+        }
     }
     Ok(found)
 }
@@ -131,25 +171,65 @@ fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
     lines.map(trimmed).filter(|path| !path.as_os_str().is_empty()).collect()
 }
 
-/// Regular files in a folder and its subfolders, without hidden ones and linked folders.
-fn files_in(root: &Path, options: &FolderOptions) -> Vec<InputResult> {
-    let mut found = Vec::new();
-    let mut folders = vec![root.to_owned()];
-    while let Some(folder) = folders.pop() {
-        match entries(&folder) {
-            Ok((files, subfolders)) => {
-                let is_selected = |file: &PathBuf| is_selected(root, file, options);
-                found.extend(files.into_iter().filter(is_selected).map(|file| Ok(Input::File(file))));
-                folders.extend(subfolders.into_iter().rev());
-            }
-            Err(error) => {
-                let shown = folder.display().to_string();
-                let failure = Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}")).because(error);
-                found.push(Err((shown, failure)));
+impl FoundFiles {
+    fn add(&mut self, path: PathBuf) {
+        self.inputs.push(Ok(Input::File(path, Vec::new())));
+    }
+
+    /// Returns whether the folder holds a DVD whose film is selected.
+    fn add_dvd(&mut self, folder: &Path, is_selected: impl Fn(&PathBuf) -> bool) -> bool {
+        let sets = dvd::title_sets(folder);
+        let Some((film, extras)) = sets.split_first().filter(|(film, _)| film.iter().all(is_selected)) else {
+            return false;
+        };
+        self.add(folder.to_owned());
+        self.warnings
+            .extend(dvd::missing_part(film).map(|part| sanitize(&format!("{} lacks {part}", folder.display()))));
+        for parts in extras {
+            let parts: Vec<_> = parts.iter().map(|part| shell_quote_path(part)).collect();
+            self.warnings.push(sanitize(&format!(
+                "a shorter title of the DVD is left out; to keep it: cat {} | vsctl upload -",
+                parts.join(" ")
+            )));
+        }
+        true
+    }
+
+    /// Adds the videos of a folder and its subfolders, without hidden ones and linked folders.
+    fn add_tree(&mut self, root: &Path, options: &FolderOptions) {
+        let is_selected = |file: &PathBuf| {
+            (options.include.is_empty() || matches_any(&options.include, root, file))
+                && !matches_any(&options.exclude, root, file)
+        };
+        let mut folders = vec![root.to_owned()];
+        while let Some(folder) = folders.pop() {
+            match entries(&folder) {
+                listed if folder != root && is_hidden(&folder) => {
+                    self.others += listed.map_or(0, |(files, _)| files.into_iter().filter(is_selected).count());
+                }
+                Ok((files, subfolders)) => {
+                    let is_dvd = self.add_dvd(&folder, is_selected);
+                    for file in
+                        files.into_iter().filter(|file| is_selected(file) && !(is_dvd && dvd::is_disc_file(file)))
+                    {
+                        if !is_hidden(&file) && is_media(&file) { self.add(file) } else { self.others += 1 }
+                    }
+                    folders.extend(subfolders.into_iter().rev());
+                }
+                Err(error) => {
+                    let shown = folder.display().to_string();
+                    let failure = Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}")).because(error);
+                    self.inputs.push(Err((shown, failure)));
+                }
             }
         }
     }
-    found
+}
+
+fn is_hidden(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    // a title may begin with an ellipsis
+    (name.starts_with('.') && !name.starts_with("...")) || SYSTEM_FOLDERS.contains(&name.as_str())
 }
 
 /// The files and the subfolders of a folder, both sorted by name.
@@ -157,9 +237,6 @@ fn entries(folder: &Path) -> io::Result<(Vec<PathBuf>, Vec<PathBuf>)> {
     let (mut files, mut folders) = (Vec::new(), Vec::new());
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        if entry.file_name().as_encoded_bytes().starts_with(b".") {
-            continue;
-        }
         if entry.file_type()?.is_dir() {
             folders.push(entry.path());
         } else if entry.path().is_file() {
@@ -171,10 +248,8 @@ fn entries(folder: &Path) -> io::Result<(Vec<PathBuf>, Vec<PathBuf>)> {
     Ok((files, folders))
 }
 
-fn is_selected(root: &Path, file: &Path, options: &FolderOptions) -> bool {
-    let path = file.strip_prefix(root).unwrap_or(file);
-    let matches_any = |patterns: &[FilePattern]| patterns.iter().any(|pattern| pattern.matches(path));
-    (options.include.is_empty() || matches_any(&options.include)) && !matches_any(&options.exclude)
+fn matches_any(patterns: &[FilePattern], root: &Path, file: &Path) -> bool {
+    patterns.iter().any(|pattern| pattern.matches(file.strip_prefix(root).unwrap_or(file)))
 }
 
 #[cfg(test)]
@@ -199,13 +274,13 @@ mod tests {
         let root = dir.path();
         fs::create_dir_all(root.join("b/.hidden")).unwrap();
         for file in ["a.mp4", "b/c.mp4", "b/d.txt", "b/.hidden/e.mp4", ".f.mp4", "z.mkv"] {
-            fs::write(root.join(file), "x").unwrap();
+            fs::write(root.join(file), b"FLV\x01\x05").unwrap();
         }
         std::os::unix::fs::symlink(root, root.join("loop")).unwrap();
         let names = |options: &FolderOptions| -> Vec<String> {
-            let found = collect_inputs(&[root.to_owned()], None, options).unwrap();
+            let found = collect_inputs(&[root.to_owned()], None, options).unwrap().inputs;
             let path = |found: InputResult| match found {
-                Ok(Input::File(path)) => path.strip_prefix(root).unwrap().display().to_string(),
+                Ok(Input::File(path, _)) => path.strip_prefix(root).unwrap().display().to_string(),
                 other => format!("{other:?}"),
             };
             found.into_iter().map(path).collect()
@@ -214,7 +289,7 @@ mod tests {
         assert_eq!(names(&options), ["a.mp4", "z.mkv", "b/c.mp4", "b/d.txt"]);
         (options.include, options.exclude) = (vec![pattern("*.mp4")], vec![pattern("b/*")]);
         assert_eq!(names(&options), ["a.mp4"]);
-        let found = collect_inputs(&[root.to_owned()], None, &FolderOptions::default()).unwrap();
+        let found = collect_inputs(&[root.to_owned()], None, &FolderOptions::default()).unwrap().inputs;
         assert_eq!(found[0].as_ref().unwrap_err().1.code, ErrorCode::Invalid);
     }
 
@@ -223,8 +298,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let list = dir.path().join("list");
         fs::write(&list, "a b.mp4\n\n$x.mkv\n").unwrap();
-        let found = collect_inputs(&[], Some(&list), &FolderOptions::default()).unwrap();
-        assert_eq!(found, [Ok(Input::File("a b.mp4".into())), Ok(Input::File("$x.mkv".into()))]);
+        let found = collect_inputs(&[], Some(&list), &FolderOptions::default()).unwrap().inputs;
+        assert_eq!(found, [Ok(Input::File("a b.mp4".into(), vec![])), Ok(Input::File("$x.mkv".into(), vec![]))]);
         let twice = [PathBuf::from("-"), PathBuf::from("-")];
         assert_eq!(collect_inputs(&twice, None, &FolderOptions::default()).unwrap_err().code, ErrorCode::Invalid);
     }

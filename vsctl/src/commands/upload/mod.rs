@@ -7,6 +7,8 @@
 
 mod append;
 pub(crate) mod batch;
+mod content;
+mod dvd;
 pub(crate) mod files;
 pub(crate) mod limits;
 pub(crate) mod naming;
@@ -15,9 +17,12 @@ pub(crate) mod options;
 pub(crate) mod resume;
 pub(crate) mod send;
 pub(crate) mod session;
+mod sidecars;
 pub(crate) mod source;
+mod subtitles;
 
 use std::{
+    collections::HashSet,
     fs::{File, OpenOptions},
     path::PathBuf,
     sync::Mutex,
@@ -30,7 +35,7 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 
 use crate::{app::App, tables::values::non_empty};
 use batch::{Batch, print_upload_plan, validate_input};
-use files::{FilePattern, FolderOptions, InputResult, collect_inputs};
+use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs};
 use limits::RateLimiter;
 use one_file::{TransferOptions, UPLOAD_OUTCOMES};
 use options::{OnDuplicate, Redundancy, TransferArgs, VideoOptions};
@@ -41,8 +46,8 @@ Examples:
   vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl
   ffmpeg -i in.avi -f matroska - | vsctl upload - --title Holiday
 
-Run the same command again to resume an interrupted upload. Exits 9 when only
-some of the files were uploaded.";
+Subtitles and a poster beside a video are stored with it. The same command
+resumes an interrupted upload. Exits 9 when only some files were uploaded.";
 
 /// Most uploads of one command at the same time.
 const JOBS_MAX: u16 = 64;
@@ -76,7 +81,7 @@ pub(crate) struct UploadArgs {
     /// auto, replicate[:N] or erasure
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
-    /// Upload the files in folders
+    /// Upload the videos in folders
     #[arg(short, long)]
     recursive: bool,
     /// Only such files in folders; may be repeated
@@ -123,7 +128,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     };
     options.check()?;
     let folders = FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
-    let inputs = collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
+    let FoundFiles { inputs, others, warnings } = collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
+    warnings.iter().for_each(|warning| app.print_message(&format!("! {warning}")));
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
     if options.title.is_some() && inputs.len() > 1 {
         return Err(Failure::new(ErrorCode::Invalid, format!("one title for {} files", inputs.len()))
@@ -141,16 +147,26 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the first video",
         );
     }
+    // a file has one resume record, which would answer for all its videos
+    let mut names = HashSet::new();
+    let repeats =
+        options.on_duplicate == OnDuplicate::New && !inputs.iter().flatten().all(|input| names.insert(input.name()));
     let transfer = TransferOptions {
         options,
         wait: args.transfer.wait,
         limiter: RateLimiter::new(args.transfer.bwlimit),
-        resumable: !args.no_resume,
+        resumable: !args.no_resume && !repeats,
         cluster,
         roots: args.paths,
         session: None,
     };
-    let batch = Batch { transfer, jobs: args.jobs.into(), continue_on_error: args.continue_on_error, id_file };
+    let batch = Batch {
+        transfer,
+        jobs: args.jobs.into(),
+        continue_on_error: args.continue_on_error,
+        id_file,
+        other_files: others,
+    };
     batch.run(inputs, app).await
 }
 

@@ -22,6 +22,11 @@ pub(crate) fn title_from_path(path: &Path) -> Option<String> {
     let mut folders = path.ancestors().skip(1).map_while(|folder| folder.file_name()?.to_str());
     let folder = folders.find(|folder| !DISC_FOLDERS.contains(&folder.to_lowercase().as_str()));
     let folder = folder.map(|folder| release_title(folder).unwrap_or_else(|| folder.to_owned()));
+    if path.is_dir() {
+        // a DVD
+        let own = path.file_name()?.to_str()?;
+        return if name == "video_ts" { folder } else { release_title(own).or_else(|| Some(own.to_owned())) };
+    }
     if name.starts_with("vts_") || name == "video_ts" || whole.contains("/bdmv/stream/") {
         // the other files of a disc must not all have one title
         return folder.map(|disc| if name == "vts_01_1" { disc } else { format!("{disc} ({stem})") });

@@ -5,6 +5,7 @@ use std::{io, path::PathBuf, time::Duration};
 use vs_client::cli::config_file;
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::UploadId,
     text::sanitize,
 };
@@ -13,9 +14,10 @@ use vs_wire::v1::{self, SessionState};
 use super::{
     files::Input,
     limits::{RateLimiter, RetryBudget},
-    options::{VideoOptions, WaitUntil},
+    options::{OnDuplicate, VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload},
     send::{Source, Uploader, session_failure},
+    sidecars::read_sidecars,
     source::{FileSource, StreamSource},
 };
 use crate::{
@@ -26,7 +28,10 @@ use crate::{
         schema::{Column, Schema, keys, row},
         style::Style,
     },
-    tables::{values::non_empty, video::short_id},
+    tables::{
+        values::non_empty,
+        video::{short_id, truncation_note},
+    },
 };
 
 /// File name for standard input.
@@ -58,6 +63,12 @@ pub(crate) struct UploadOutcome {
     pub(crate) failure: Option<Failure>,
     /// The resume record of a file that is uploaded, if it is one of several.
     pub(crate) record: Option<PathBuf>,
+    /// Files beside the video that it has as tracks.
+    pub(crate) sidecars: Vec<PathBuf>,
+    /// What the video lacks.
+    pub(crate) warnings: Vec<String>,
+    /// Whether known bytes become another video.
+    pub(crate) is_new_video: bool,
 }
 
 /// `is_alone`: it is the only file of the command, and says what an interruption means.
@@ -69,8 +80,12 @@ pub(crate) async fn upload_file(
     app: &App,
 ) -> UploadOutcome {
     let path = input.name();
-    let mut outcome = UploadOutcome { path, ..UploadOutcome::default() };
-    match Box::pin(upload_input(input, is_alone, transfer, reporter, app, &mut outcome)).await {
+    let is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
+    let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
+    let files = if let Input::File(_, files) = input { files.as_slice() } else { &[] };
+    let sidecars = read_sidecars(files);
+    let sent = sidecars.iter().flatten().cloned().collect();
+    match Box::pin(upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome)).await {
         Ok(session) => {
             outcome.failure = session_failure(&session);
             if session.size > 0 {
@@ -78,6 +93,16 @@ pub(crate) async fn upload_file(
             }
             let stored = vs_wire::hash_from_wire(&session.sha256).ok().map(|hash| hash.to_string());
             outcome.sha256 = stored.or(outcome.sha256);
+            outcome.warnings.extend(truncation_note(session.duration_ms, session.missing_ms));
+            outcome.warnings.extend_from_slice(&session.warnings);
+            for (file, sidecar) in
+                files.iter().zip(sidecars).filter(|_| !session.video.is_empty() || outcome.failure.is_none())
+            {
+                match sidecar.and_then(|sidecar| check_stored(&sidecar, &session)) {
+                    Ok(()) => outcome.sidecars.push(file.path.clone()),
+                    Err(why) => outcome.warnings.push(format!("{} was not stored: {why}", file.path.display())),
+                }
+            }
             outcome.session = Some(session);
         }
         Err(failure) => outcome.failure = Some(failure),
@@ -85,8 +110,21 @@ pub(crate) async fn upload_file(
     outcome
 }
 
+/// Why a finished upload lacks a sidecar.
+fn check_stored(sidecar: &v1::Sidecar, session: &v1::Session) -> Result<(), String> {
+    let is_known = session.deduplicated || session.state() == SessionState::Ready;
+    if !is_known || session.sidecar_hashes.contains(&Hash::of(&sidecar.data).0.to_vec()) {
+        Ok(())
+    } else if session.deduplicated {
+        Err("a video that the library has already gets no further tracks".to_owned())
+    } else {
+        Err("a node may run an older vsd: `vsctl status`".to_owned())
+    }
+}
+
 async fn upload_input(
     input: &Input,
+    sidecars: Vec<v1::Sidecar>,
     is_alone: bool,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
@@ -94,9 +132,11 @@ async fn upload_input(
     outcome: &mut UploadOutcome,
 ) -> Result<v1::Session, Failure> {
     let (source, file_name) = match input {
-        Input::File(path) => {
-            let file_name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-            (Source::File(FileSource::open(path)?), file_name)
+        Input::File(path, _) => {
+            let file = FileSource::open(path)?;
+            file.wait_until_quiet().await?;
+            let file_name = file.file_name();
+            (Source::File(file), file_name)
         }
         Input::Stdin => {
             (Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.piece_bytes())), STDIN_NAME.to_owned())
@@ -149,6 +189,7 @@ async fn upload_input(
         task: &task,
         source: source.clone(),
         file_name: &file_name,
+        sidecars,
         upload,
         resume_file: resume_file.map(|file| (file, new_record)),
         is_resumed: record.is_some(),
@@ -182,7 +223,7 @@ fn open_resume_file(file: &FileSource, transfer: &TransferOptions) -> Option<Res
 }
 
 fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> String {
-    let Input::File(path) = input else {
+    let Input::File(path, _) = input else {
         return "interrupted; an upload from standard input cannot be resumed".to_owned();
     };
     let path = human::shell_quote_path(path);
@@ -196,7 +237,7 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
 /// Tells how to resume after a transient failure.
 fn with_resume_hint(failure: Failure, input: &Input, transfer: &TransferOptions) -> Failure {
     match input {
-        Input::File(_) if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable => {
+        Input::File(..) if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable => {
             failure.hint(format!("run the same command to resume: `{}`", command_line_without("--no-resume")))
         }
         _ => failure,
@@ -222,6 +263,15 @@ impl UploadOutcome {
         non_empty(&self.session.as_ref()?.video)
     }
 
+    pub(crate) fn duplicate_note(&self) -> Option<String> {
+        let session = self.session.as_ref().filter(|session| session.deduplicated)?;
+        Some(match session.restored {
+            true => "restored from the trash".to_owned(),
+            false if self.is_new_video => DUPLICATE.to_owned(),
+            false => format!("{DUPLICATE}, as \"{}\"", sanitize(&session.title)),
+        })
+    }
+
     /// The message for a successful upload.
     pub(crate) fn summary(&self, style: &Style) -> String {
         let Some(session) = &self.session else { return String::new() };
@@ -237,8 +287,8 @@ impl UploadOutcome {
         let (logical, physical) = (session.logical_bytes.max(self.bytes), session.physical_bytes);
         let stored = if physical > 0 { format!(" ({} stored)", human::bytes(style, physical)) } else { String::new() };
         words.push(human::bytes(style, logical) + &stored);
-        if session.deduplicated {
-            words.push(DUPLICATE.to_owned());
+        if let Some(note) = self.duplicate_note() {
+            words.push(note);
         } else if self.status() == Some("stored") {
             words.push("stored; its tracks are still being processed".to_owned());
         }
@@ -256,6 +306,11 @@ row! {
         pub(crate) deduplicated: bool = outcome.session.as_ref().is_some_and(|session| session.deduplicated),
         code: Option<&'static str> = outcome.failure.as_ref().map(|failure| failure.code.name()),
         pub(crate) error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
+        title: Option<String> = outcome.session.as_ref().map(|session| session.title.clone()),
+        pub(crate) restored: bool = outcome.session.as_ref().is_some_and(|session| session.restored),
+        missing_ms: u64 = outcome.session.as_ref().map_or(0, |session| session.missing_ms),
+        pub(crate) sidecars: Vec<String> = outcome.sidecars.iter().map(|path| path.display().to_string()).collect(),
+        pub(crate) warnings: Vec<String> = outcome.warnings.clone(),
     }
 }
 
@@ -297,6 +352,7 @@ mod tests {
             bytes: 724_775_731,
             sha256: None,
             failure,
+            ..Default::default()
         }
     }
 
@@ -309,7 +365,8 @@ mod tests {
     #[test]
     fn an_object_a_file() {
         let row = |state| UploadOutcomeRow::new(&outcome(state));
-        let keys = "path status video_id bytes sha256 deduplicated code error";
+        let keys =
+            "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [
             (SessionState::Ready, Some("ready"), None),

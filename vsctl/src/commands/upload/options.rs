@@ -170,6 +170,7 @@ impl VideoOptions {
             tags: self.tags.clone(),
             size,
             sha256,
+            file_modified_ms: 0,
             renditions: "none".to_owned(),
             drop_original: !self.keep_original,
             redundancy: self.redundancy.to_string(),

@@ -57,6 +57,7 @@ pub(crate) struct Uploader<'a> {
     pub(crate) task: &'a ProgressTask,
     pub(crate) source: Source,
     pub(crate) file_name: &'a str,
+    pub(crate) sidecars: Vec<v1::Sidecar>,
     pub(crate) upload: UploadId,
     /// None when the upload cannot be resumed by a later command.
     pub(crate) resume_file: Option<(ResumeFile, ResumeRecord)>,
@@ -253,7 +254,10 @@ impl Uploader<'_> {
     async fn begin_session(&mut self) -> Result<v1::Session, Failure> {
         let sha256 = self.known_hash.map(|hash| hash.0.to_vec()).unwrap_or_default();
         let size = self.size().unwrap_or(0);
-        let request = self.options.begin(self.upload.to_string(), self.file_name, size, sha256);
+        let mut request = self.options.begin(self.upload.to_string(), self.file_name, size, sha256);
+        if let Source::File(file) = &self.source {
+            request.file_modified_ms = file.version.modified_ns / 1_000_000;
+        }
         let begin = |client: Client, request| async move { client.upload().begin(request).await };
         let answer = self.app.mutate_via("Begin", &self.client, request, begin).await?;
         self.client = answer.client;
@@ -397,7 +401,7 @@ impl Uploader<'_> {
     async fn finish(&mut self) -> Result<v1::Session, Failure> {
         let (size, hash) = match &self.source {
             Source::File(file) => {
-                file.check_unchanged()?;
+                file.check_unchanged().await?;
                 (file.version.size, file.hash())
             }
             Source::Stream(stream) => {
@@ -413,7 +417,8 @@ impl Uploader<'_> {
             }
         };
         let sha256 = hash.map(|hash| hash.0.to_vec()).unwrap_or_default();
-        let request = v1::FinishRequest { upload: self.upload.to_string(), size, sha256 };
+        let request =
+            v1::FinishRequest { upload: self.upload.to_string(), size, sha256, sidecars: self.sidecars.clone() };
         self.call("Finish", self.client.upload().finish(request)).await
     }
 

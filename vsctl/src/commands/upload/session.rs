@@ -153,7 +153,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
     };
-    let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?;
+    let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
     if app.dry_run {
         let (done, id) = (human_bytes(session.durable_offset), short_id(&session.upload));
         app.print_plan(&format!("plan: resume {id} from {done}"));
@@ -168,7 +168,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         roots: Vec::new(),
         session: Some(id),
     };
-    Batch { transfer, jobs: 1, continue_on_error: false, id_file: None }.run(inputs, app).await
+    Batch { transfer, jobs: 1, continue_on_error: false, id_file: None, other_files: 0 }.run(inputs, app).await
 }
 
 /// The session in flight whose id starts with `prefix`.

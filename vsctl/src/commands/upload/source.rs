@@ -1,4 +1,4 @@
-//! Reads the bytes of an upload: from a file, at any offset, or from standard input, which is read once.
+//! Reads the bytes of an upload: from a file or the parts of a DVD, at any offset, or from standard input, which is read once.
 //!
 //! Both hand out pieces in order, hash them the first time, and can start again from the offset of the server. Standard input keeps
 //! its bytes until the server has them durable.
@@ -8,11 +8,12 @@
 
 use std::{
     collections::VecDeque,
-    fs::{File, Metadata},
+    fs::{self, File, Metadata},
     io::{self, Read, Seek, SeekFrom},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError},
+    time::{Duration, UNIX_EPOCH},
 };
 
 use bytes::Bytes;
@@ -23,10 +24,15 @@ use vs_core::{
     limit::APPEND_BYTES_MAX,
 };
 
+use super::{dvd, naming::title_from_path};
 use crate::output::human::shell_quote_path;
 
 /// Files below this are hashed before they are sent.
 pub(crate) const HASH_FIRST_BYTES_MAX: u64 = 64 << 20;
+/// A file must not have grown for this long before it is sent, and for longer if a program has it open for writing.
+const QUIET_TIME: Duration = Duration::from_secs(1);
+const QUIET_TIME_WHILE_OPEN: Duration = Duration::from_secs(15);
+const GROWTH_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// Pieces to read ahead of the network.
 const READ_AHEAD: usize = 4;
 /// Most bytes of standard input to keep for a retry. The server must acknowledge them at least this often.
@@ -54,15 +60,23 @@ pub(crate) struct FileVersion {
 }
 
 impl FileVersion {
-    fn of(metadata: &Metadata) -> Self {
-        let nanos = i128::from(metadata.mtime()) * 1_000_000_000 + i128::from(metadata.mtime_nsec());
-        Self { size: metadata.len(), modified_ns: u64::try_from(nanos).unwrap_or(0) }
+    fn of(parts: &[PathBuf]) -> Result<Self, Failure> {
+        let mut version = Self { size: 0, modified_ns: 0 };
+        for part in parts {
+            let metadata = metadata(part)?;
+            let nanos = i128::from(metadata.mtime()) * 1_000_000_000 + i128::from(metadata.mtime_nsec());
+            version.size += metadata.len();
+            version.modified_ns = version.modified_ns.max(u64::try_from(nanos).unwrap_or(0));
+        }
+        Ok(version)
     }
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct FileSource {
     pub(crate) path: PathBuf,
+    /// The files that are sent as one: `path` itself, or those of the DVD in it.
+    parts: Vec<PathBuf>,
     pub(crate) version: FileVersion,
     running_hash: Arc<Mutex<RunningHash>>,
 }
@@ -92,13 +106,14 @@ fn locked<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 impl FileSource {
-    /// Checks that the path is a readable file with contents.
+    /// Checks that the path is a readable file with contents, or a DVD.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let shown = path.display();
-        let metadata = std::fs::metadata(path).map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")),
-            _ => unreadable(path, &error),
-        })?;
+        let parts = dvd::title_sets(path).into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
+        if path.try_exists().is_ok_and(|exists| !exists) {
+            return Err(Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")));
+        }
+        let metadata = metadata(&parts[0])?;
         if metadata.is_dir() {
             return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is a directory"))
                 .hint(format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path))));
@@ -111,7 +126,28 @@ impl FileSource {
             return Err(Failure::new(ErrorCode::MediaRejected, format!("{shown} is empty")));
         }
         File::open(path).map_err(|error| unreadable(path, &error))?;
-        Ok(Self { path: path.to_owned(), version: FileVersion::of(&metadata), running_hash: Arc::default() })
+        Ok(Self { path: path.to_owned(), version: FileVersion::of(&parts)?, parts, running_hash: Arc::default() })
+    }
+
+    /// The name that it is stored with.
+    pub(crate) fn file_name(&self) -> String {
+        match self.parts[0] == self.path {
+            true => self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned(),
+            false => format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD")),
+        }
+    }
+
+    /// Watches a file that was written just now, and fails if it grows.
+    pub(crate) async fn wait_until_quiet(&self) -> Result<(), Failure> {
+        // the clock of a network share may be ahead
+        let age = (UNIX_EPOCH + Duration::from_nanos(self.version.modified_ns)).elapsed().unwrap_or_default();
+        let is_open = age < QUIET_TIME_WHILE_OPEN && self.parts.iter().any(|part| is_open_for_writing(part));
+        let left = if is_open { QUIET_TIME_WHILE_OPEN } else { QUIET_TIME }.saturating_sub(age);
+        for _ in 0..left.as_millis() / GROWTH_CHECK_INTERVAL.as_millis() {
+            tokio::time::sleep(GROWTH_CHECK_INTERVAL).await;
+            self.check_size()?;
+        }
+        Ok(())
     }
 
     /// Hashes the whole file if it is short.
@@ -131,7 +167,7 @@ impl FileSource {
             self.hash_up_to(done).await?;
             on_progress(done);
         }
-        self.check_unchanged()?;
+        self.check_unchanged().await?;
         Ok(self.hash())
     }
 
@@ -164,7 +200,7 @@ impl FileSource {
                 queue.blocking_send(Ok(piece)).is_ok()
             };
             let read = source.read(from, source.version.size, piece_bytes, hand_out);
-            if let Err(failure) = read.and_then(|()| source.check_unchanged()) {
+            if let Err(failure) = read {
                 let _ = queue.blocking_send(Err(failure));
             }
         });
@@ -173,10 +209,10 @@ impl FileSource {
 
     fn read(&self, from: u64, to: u64, piece_bytes: usize, mut take: impl FnMut(Piece) -> bool) -> Result<(), Failure> {
         let fail = |error: io::Error| unreadable(&self.path, &error);
-        let mut file = File::open(&self.path).map_err(fail)?;
-        file.seek(SeekFrom::Start(from)).map_err(fail)?;
+        let mut file = self.reader_at(from).map_err(fail)?;
         let mut offset = from;
         while offset < to {
+            self.check_size()?;
             let length = usize::try_from(to - offset).unwrap_or(usize::MAX).min(piece_bytes);
             let mut buffer = vec![0; length];
             let read = read_some(&mut file, &mut buffer).map_err(fail)?;
@@ -192,18 +228,58 @@ impl FileSource {
         Ok(())
     }
 
-    /// Fails if the file has changed since it was opened.
-    pub(crate) fn check_unchanged(&self) -> Result<(), Failure> {
-        let metadata = std::fs::metadata(&self.path).map_err(|error| unreadable(&self.path, &error))?;
-        if FileVersion::of(&metadata) == self.version { Ok(()) } else { Err(self.changed()) }
+    fn reader_at(&self, mut skip: u64) -> io::Result<Box<dyn Read>> {
+        let mut reader: Box<dyn Read> = Box::new(io::empty());
+        for part in &self.parts {
+            let mut file = File::open(part)?;
+            skip -= file.seek(SeekFrom::Start(skip.min(file.metadata()?.len())))?;
+            reader = Box::new(reader.chain(file));
+        }
+        Ok(reader)
+    }
+
+    /// Returns the version that the file has now, unless its size has changed.
+    fn check_size(&self) -> Result<FileVersion, Failure> {
+        match FileVersion::of(&self.parts)? {
+            now if now.size > self.version.size => Err(self.refusal("is still being written")),
+            now if now.size < self.version.size => Err(self.changed()),
+            now => Ok(now),
+        }
+    }
+
+    /// Fails unless the file still has the bytes that were read. It is read again if its time stamp has changed.
+    pub(crate) async fn check_unchanged(&self) -> Result<(), Failure> {
+        if self.check_size()? == self.version {
+            return Ok(());
+        }
+        let again = Self { running_hash: Arc::default(), ..self.clone() };
+        again.hash_up_to(self.version.size).await?;
+        if again.hash() == self.hash() { Ok(()) } else { Err(self.changed()) }
     }
 
     fn changed(&self) -> Failure {
-        let shown = self.path.display();
-        Failure::new(ErrorCode::LocalFile, format!("{shown} changed while it was read"))
+        self.refusal("changed while it was read")
+    }
+
+    fn refusal(&self, what: &str) -> Failure {
+        Failure::new(ErrorCode::LocalFile, format!("{} {what}", self.path.display()))
             .because("the upload was cancelled")
             .hint(format!("upload it once it is complete: `vsctl upload {}`", shell_quote_path(&self.path)))
     }
+}
+
+fn metadata(path: &Path) -> Result<Metadata, Failure> {
+    fs::metadata(path).map_err(|error| unreadable(path, &error))
+}
+
+/// As far as `/proc` tells this user. The mode of a descriptor's link shows how it was opened.
+fn is_open_for_writing(path: &Path) -> bool {
+    let Ok(path) = path.canonicalize() else { return false };
+    let list = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten();
+    list("/proc".into()).flat_map(|process| list(process.path().join("fd"))).any(|link| {
+        fs::read_link(link.path()).is_ok_and(|target| target == path)
+            && link.metadata().is_ok_and(|link| link.mode() & 0o200 != 0)
+    })
 }
 
 /// Reads until the buffer is full or the input ends.
@@ -364,7 +440,7 @@ mod tests {
 
     fn file(dir: &tempfile::TempDir, bytes: &[u8]) -> FileSource {
         let path = dir.path().join("video");
-        std::fs::write(&path, bytes).unwrap();
+        fs::write(&path, bytes).unwrap();
         FileSource::open(&path).unwrap()
     }
 
@@ -385,10 +461,36 @@ mod tests {
     async fn a_file_that_changes_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         let source = file(&dir, b"0123456789");
-        std::fs::write(&source.path, b"01234567").unwrap();
+        fs::write(&source.path, b"01234567").unwrap();
         assert_eq!(all(source.pieces(0, 3)).await.unwrap_err().code, ErrorCode::LocalFile);
-        std::fs::write(&source.path, b"0123456789abc").unwrap();
+        fs::write(&source.path, b"0123456789abc").unwrap();
         assert!(all(source.pieces(0, 3)).await.is_err());
+    }
+
+    #[tokio::test]
+    async fn a_new_time_stamp_counts_only_with_new_bytes() {
+        let dir = tempfile::tempdir().unwrap();
+        let source = file(&dir, b"0123456789");
+        all(source.pieces(0, 3)).await.unwrap();
+        for (bytes, is_accepted) in [(b"0123456789", true), (b"0123456780", false)] {
+            fs::write(&source.path, bytes).unwrap();
+            File::open(&source.path).unwrap().set_modified(UNIX_EPOCH).unwrap();
+            assert_eq!(source.check_unchanged().await.is_ok(), is_accepted);
+        }
+    }
+
+    #[test]
+    fn the_parts_of_a_dvd_are_read_from_any_offset() {
+        let dir = tempfile::tempdir().unwrap();
+        for (name, bytes) in
+            [("VTS_01_1.VOB", "logo"), ("VTS_02_0.VOB", "menu"), ("vts_02_1.vob", "012"), ("VTS_02_2.VOB", "345")]
+        {
+            fs::write(dir.path().join(name), bytes).unwrap();
+        }
+        let source = FileSource::open(dir.path()).unwrap();
+        for from in 0..=6 {
+            assert_eq!(io::read_to_string(source.reader_at(from as u64).unwrap()).unwrap(), "012345"[from..]);
+        }
     }
 
     #[test]
@@ -399,7 +501,7 @@ mod tests {
         assert_eq!(code(dir.path()), ErrorCode::Invalid);
         assert_eq!(code(Path::new("/dev/null")), ErrorCode::Invalid);
         let empty = dir.path().join("empty");
-        std::fs::write(&empty, "").unwrap();
+        fs::write(&empty, "").unwrap();
         assert_eq!(code(&empty), ErrorCode::MediaRejected);
     }
 

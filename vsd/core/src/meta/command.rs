@@ -12,7 +12,8 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, Scheme},
-    manifest::Track,
+    manifest::{Track, TrackKind},
+    media::index::IndexPage,
 };
 
 use super::table::{
@@ -161,6 +162,14 @@ pub enum Command {
         ballot: Ballot,
         source: SourceInfo,
         track: Box<Track>,
+        /// Subtitles and a poster that came with the file, and cannot be made of it again.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sidecars: Vec<Track>,
+    },
+    /// Pages of fragment indexes: before the commit of their tracks, or later for tracks of earlier releases.
+    IndexPut {
+        asset: AssetId,
+        pages: Vec<IndexPage>,
     },
     /// All tracks are stored, or `failure` says why there are none. `tracks` is without the original. `source` is
     /// needed when no original is kept.
@@ -302,6 +311,10 @@ impl Command {
         match self {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
+            Self::IndexPut { .. } => 5,
+            Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
+            Self::Commit { tracks, .. } if tracks.iter().any(|track| track.kind == TrackKind::Poster) => 5,
+            Self::Commit { source: Some(SourceInfo { missing_us: Some(_), .. }), .. } => 5,
             Self::Bootstrap { .. }
             | Self::NodeUpdate { .. }
             | Self::Tick { .. }
@@ -378,4 +391,7 @@ pub struct UploadBegin {
     pub on_duplicate: OnDuplicate,
     /// Hash of the content by the client, which finds a duplicate before anything is sent.
     pub offered_sha256: Option<Hash>,
+    /// When the file was last modified, in wall time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_modified_ms: Option<u64>,
 }

@@ -21,11 +21,11 @@ use super::{
         jobs::Jobs,
         layouts::{EpochRefCounts, Layouts},
         nodes::Nodes,
-        parts::{MisplacedRows, PartBytes, Parts},
+        parts::{IndexPages, MisplacedRows, PartBytes, Parts},
         settings::Settings,
         upgrade::Upgrade,
         uploads::Uploads,
-        videos::{ByAge, ByAsset, ByFileName, ByTitle, Videos},
+        videos::{ByAge, ByAsset, ByFileName, ByTitle, UploadedAgain, Videos},
     },
     table_def::{TableDef, check, damaged_error},
     view::View,
@@ -51,7 +51,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 25] = [
+const TABLES: [(u8, CheckRecord); 27] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -62,11 +62,13 @@ const TABLES: [(u8, CheckRecord); 25] = [
     table_check::<ByAsset>(),
     table_check::<ByAge>(),
     table_check::<ByFileName>(),
+    table_check::<UploadedAgain>(),
     table_check::<Assets>(),
     (Parts::TAG, check_part),
     table_check::<MisplacedRows>(),
     table_check::<Dedup>(),
     table_check::<Cleanup>(),
+    table_check::<IndexPages>(),
     table_check::<Uploads>(),
     table_check::<Layouts>(),
     table_check::<EpochRefCounts>(),

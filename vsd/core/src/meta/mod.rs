@@ -34,11 +34,13 @@
 //! | `12` | [`table::videos`], by asset | asset, video | - |
 //! | `13` | [`table::videos`], by age | inverted log index and wall time, video | - |
 //! | `14` | [`table::videos`], by file name | SHA-256 of the name, video | - |
+//! | `15` | [`table::videos`], uploaded again | - | video |
 //! | `20` | [`table::assets`] | asset | [`AssetRecord`](table::AssetRecord) |
 //! | `21` | [`table::parts`] | asset, version, ballot, track, number | the encoded part |
 //! | `22` | [`table::parts`], misplaced replicas | asset, chunk, node, handoff node or 0 | - |
 //! | `23` | [`table::assets`], by content | SHA-256 of content and options | asset |
 //! | `24` | [`table::assets`], cleanup | asset | last part that was checked |
+//! | `25` | [`table::parts`], fragment indexes | asset, SHA-256 of the track, number | page |
 //! | `30` | [`table::uploads`] | upload | [`UploadRecord`](table::UploadRecord) |
 //! | `40` | [`table::layouts`] | epoch | layout |
 //! | `41` | [`table::layouts`], references | epoch | assets placed by it, and pending versions |

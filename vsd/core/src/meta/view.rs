@@ -9,6 +9,8 @@ use vs_core::{
     layout::Layout,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     manifest::{ManifestHead, MisplacedReplica, Part, Track},
+    media::index::{IndexPage, PAGE_SEGMENTS},
+    text::fold,
 };
 
 use super::{
@@ -24,11 +26,11 @@ use super::{
         jobs::{JobRecord, Jobs},
         layouts::{self, Layouts},
         nodes::{NodeRecord, Nodes},
-        parts::{self, MisplacedRows, Parts},
+        parts::{self, IndexPages, MisplacedRows, Parts},
         settings::{self, SettingName},
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadRecord, Uploads},
-        videos::{self, ByFileName, ByTitle, ListPosition, VideoRecord, Videos},
+        videos::{self, ByFileName, ByTitle, ListPosition, UploadedAgain, VideoRecord, Videos},
     },
     table_def::{self, TableDef, key, load, page},
 };
@@ -105,17 +107,26 @@ impl<'a> View<'a> {
         videos::newest_first(self.tables, after, clamped(limit))
     }
 
+    /// The video of the last upload, if that added none and the video is not in the trash.
+    pub fn uploaded_again(&self) -> Read<Option<VideoId>> {
+        let Some(id) = load::<UploadedAgain>(self.tables, &())? else { return Ok(None) };
+        Ok(self.video(id)?.filter(|video| video.trashed.is_none()).map(|video| video.id))
+    }
+
     /// Those that share an asset.
     pub fn videos_of(&self, asset: AssetId, limit: u32) -> Read<Vec<VideoRecord>> {
         videos::of_asset(self.tables, asset, clamped(limit))
     }
 
     /// The video that `text` names: an id, a prefix of one or an exact title. Or else the name of its file or a prefix of the
-    /// shortest length, which words such as "300" and "Ace" look like.
+    /// shortest length, which words such as "300" and "Ace" look like. Last, a title or file name in another case or Unicode form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
         let mut found = self.videos_with_id_or_title(text)?;
         if found.is_empty() {
             found = [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat();
+        }
+        if found.is_empty() {
+            found = self.videos_with_folded_name(text)?;
         }
         found.sort_by_key(|video| video.id);
         found.dedup_by_key(|video| video.id);
@@ -146,12 +157,28 @@ impl<'a> View<'a> {
         if self.upgrade()?.has_age_index() {
             return videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1);
         }
+        self.scan_videos(|video| video.file_names().any(|known| known == name))
+    }
+
+    /// Reads all videos: an index of folded names would differ between builds with different Unicode tables.
+    fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
+        let name = fold(name);
+        let has_title = |video: &VideoRecord| fold(&video.title) == name;
+        let mut found =
+            self.scan_videos(|video| has_title(video) || video.file_names().any(|known| fold(known) == name))?;
+        if found.len() <= CANDIDATES_MAX && found.iter().any(has_title) {
+            found.retain(has_title);
+        }
+        Ok(found)
+    }
+
+    fn scan_videos(&self, matches: impl Fn(&VideoRecord) -> bool) -> Read<Vec<VideoRecord>> {
         let (mut found, mut after) = (Vec::new(), None);
         while found.len() <= CANDIDATES_MAX {
             let page = self.videos(after, PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { break };
             after = Some(last.id);
-            found.extend(page.into_iter().filter(|video| video.file_names().any(|known| known == name)));
+            found.extend(page.into_iter().filter(&matches));
         }
         Ok(found)
     }
@@ -201,6 +228,22 @@ impl<'a> View<'a> {
         no: u32,
     ) -> Read<Option<Vec<u8>>> {
         Ok(load::<Parts>(self.tables, &(asset, version, ballot, track.to_owned(), no))?.map(|part| part.0))
+    }
+
+    /// A page of a track's fragment index.
+    pub fn index_page(&self, asset: AssetId, track: &Track, no: u32) -> Read<Option<IndexPage>> {
+        load::<IndexPages>(self.tables, &(asset, track.sha256, no))
+    }
+
+    /// The numbers of the pages that a track's fragment index lacks.
+    pub fn missing_index_pages(&self, asset: AssetId, track: &Track) -> Read<Vec<u32>> {
+        let mut missing = Vec::new();
+        for no in (0..track.segments.div_ceil(PAGE_SEGMENTS)).filter(|_| track.kind.is_audio_or_video()) {
+            if self.tables.get(&key::<IndexPages>(&(asset, track.sha256, no)))?.is_none() {
+                missing.push(no);
+            }
+        }
+        Ok(missing)
     }
 
     /// The parts of an asset's tracks, in order. A missing one is an error: the asset changed meanwhile, or the tables

@@ -108,7 +108,7 @@ impl TestCluster {
         for command in [
             Command::UploadReceived { upload, ballot, sha256: Hash::of(&[n]), bytes: 1 },
             put(asset, ballot, &original),
-            Command::OriginalStored { upload, ballot, source, track },
+            Command::OriginalStored { upload, ballot, source, track, sidecars: Vec::new() },
             put(asset, ballot, &video),
             commit(n, vec![track_of("v0", ballot, &[video], 100 + n)], ballot),
         ] {

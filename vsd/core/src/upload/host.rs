@@ -2,10 +2,20 @@
 //!
 //! Implementations make no decisions, and every future may be dropped at any time.
 
-use bytes::Bytes;
-use vs_core::{error::Failure, id::VideoId, limit::CHUNK_BYTES_MAX};
+use std::pin::pin;
 
-use super::track_plan::{ConversionMode, MediaPlan, TrackPlan};
+use bytes::Bytes;
+use futures::future::{Either, select};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    limit::CHUNK_BYTES_MAX,
+};
+
+use super::{
+    sidecar::Sidecar,
+    track_plan::{ConversionMode, MediaPlan, TrackPlan},
+};
 use crate::cluster::io::NodeHost;
 
 pub trait UploadHost: Send + Sync {
@@ -41,6 +51,9 @@ pub trait UploadHost: Send + Sync {
 
     fn read_spool(&self, at: u64, bytes: usize) -> impl Future<Output = Result<Bytes, Failure>> + Send;
 
+    /// What the client sent with the file.
+    fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
+
     /// Creates the file in the spool, and replaces an old one.
     fn create_spool(&self) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
 
@@ -59,11 +72,15 @@ pub trait UploadHost: Send + Sync {
     /// When ffprobe fails or finds nothing playable.
     fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
 
-    /// Starts ffmpeg, which converts the spooled file to a track.
+    /// Starts ffmpeg, which converts the spooled file to these tracks of its plan.
     ///
     /// # Errors
     /// When it cannot be started. The file is not the reason.
-    fn start_process(&self, track: &TrackPlan) -> Result<Self::MediaProcess, Failure>;
+    fn start_process(
+        &self,
+        media: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
 
     /// Waits until this much memory may be used.
     fn reserve_memory(&self, bytes: usize) -> impl Future<Output = Self::MemoryPermit> + Send;
@@ -77,20 +94,29 @@ pub trait UploadHost: Send + Sync {
     fn on_event(&self, event: UploadEvent<'_>);
 }
 
-/// A running ffmpeg. Its output is a fragmented MP4 stream, or text.
+/// The result of `work`, unless processing stops first.
+pub(crate) async fn unless_cancelled<T>(host: &impl UploadHost, work: impl Future<Output = T>) -> Result<T, Failure> {
+    match select(pin!(host.cancelled()), pin!(work)).await {
+        Either::Left(_) => Err(Failure::new(ErrorCode::Unreachable, "upload processing was cancelled")),
+        Either::Right((ended, _)) => Ok(ended),
+    }
+}
+
+/// A running ffmpeg with an output for each track: fragmented MP4, text or an image.
 pub trait Program: Send {
-    /// The next output; `None` at the end.
+    /// The next bytes of any track, with its position in the pass; `None` at the end of all.
     ///
     /// # Errors
     /// When there will be no more, because it hangs or takes too long.
-    fn read(&mut self) -> impl Future<Output = Result<Bytes, ProcessError>> + Send;
+    fn read(&mut self) -> impl Future<Output = Result<Option<(usize, Bytes)>, ProcessError>> + Send;
 
-    /// Waits for the exit after the end of the output.
+    /// Waits for the exit after the end of the output. Returns whether it reported errors that it went past.
     ///
     /// # Errors
     /// When the output is incomplete.
-    fn wait(&mut self) -> impl Future<Output = Result<(), ProcessError>> + Send;
+    fn wait(&mut self) -> impl Future<Output = Result<bool, ProcessError>> + Send;
 
+    /// Stops it if it still runs.
     fn kill(self) -> impl Future<Output = ()> + Send;
 }
 
@@ -131,10 +157,10 @@ pub enum UploadEvent<'a> {
     },
     /// The original is stored and the library lists the video.
     Listed(VideoId),
-    /// Progress of the stage: bytes, or milliseconds averaged over all tracks.
+    /// Progress of the stage: bytes, or milliseconds of the current pass.
     Progress(u64),
-    /// A track is complete, or was given up.
-    TrackFinished,
+    /// This many tracks are complete, or were given up.
+    TracksFinished(usize),
     /// A chunk group was stored, or failed and is retried.
     GroupAttempted(Option<&'a Failure>),
     /// The upload is retried later.
@@ -148,7 +174,6 @@ pub enum UploadEvent<'a> {
     CommandRefused(&'a Failure),
     /// ffmpeg was killed, and is started again.
     ProcessKilled {
-        track: &'a str,
         why: &'a str,
     },
     /// A stream cannot be converted in one way. This is the next.

@@ -200,6 +200,7 @@ mod tests {
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
             phase,
+            file_modified_ms: None,
         }
     }
 

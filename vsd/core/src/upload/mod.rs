@@ -4,13 +4,19 @@
 //! Media files are untrusted input. Every length is checked before memory is allocated, and every invalid value is an
 //! error with a readable reason.
 
+mod convert;
+mod cutter;
+pub mod ffmpeg_args;
 pub mod host;
+pub mod index;
 pub mod lease;
-pub(crate) mod make_track;
 pub mod manifest;
 pub mod mp4;
+mod pass;
 pub mod process;
 pub mod segment;
+pub mod sidecar;
 pub mod space;
+mod stored_part;
 pub mod track_plan;
 pub mod writer;

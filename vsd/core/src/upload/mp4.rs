@@ -5,8 +5,14 @@
 //! - The bytes of all pieces are the bytes of the stream, without its `mfra`, `sidx` and `free` boxes.
 //! - At most one fragment is buffered, and it is at most [`FRAGMENT_BYTES_MAX`] long.
 
-use bytes::{Buf, Bytes, BytesMut};
-use vs_core::limit::INIT_BYTES_MAX;
+use bytes::{Bytes, BytesMut};
+use vs_core::{
+    limit::INIT_BYTES_MAX,
+    media::{
+        boxes::{boxes, find, find_in_visual_entry, u32_at},
+        index::FragmentStart,
+    },
+};
 
 /// 2 s at 256 Mbit/s.
 pub const FRAGMENT_BYTES_MAX: usize = 64 << 20;
@@ -32,10 +38,13 @@ pub enum Mp4Piece {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fragment {
     pub bytes: Bytes,
+    /// When its earliest frame is shown.
     pub start_us: u64,
+    /// When its latest frame ends, if no fragment follows.
+    pub end_us: u64,
+    /// The sum of its decode durations.
     pub duration_us: u64,
-    /// Whether decoding can start here.
-    pub keyframe: bool,
+    pub start: FragmentStart,
     /// How much of the fragment's start an edit list hides. Players of fragmented files show it anyway.
     pub hidden_us: u64,
     /// The duration of its first frame.
@@ -74,6 +83,11 @@ impl Splitter {
     /// When it ended inside a box, or between a `moof` and its `mdat`.
     pub fn finish(self) -> Result<(), Mp4Error> {
         if self.pending.is_empty() && self.moof.is_none() { Ok(()) } else { Err(Mp4Error::Truncated) }
+    }
+
+    /// Bytes of the incomplete piece.
+    pub(crate) fn buffered_bytes(&self) -> usize {
+        self.pending.len() + self.piece.len()
     }
 
     /// The next complete box.
@@ -116,8 +130,13 @@ impl Splitter {
                 let moof = self.moof.take().ok_or(Mp4Error::Broken("mdat without moof"))?;
                 self.piece.extend_from_slice(&whole.bytes);
                 let bytes = self.piece.split().freeze();
-                let Moof { start_us, duration_us, keyframe, hidden_us, frame_us } = moof;
-                let fragment = Fragment { bytes, start_us, duration_us, keyframe, hidden_us, frame_us };
+                let Moof { start_us, end_us, duration_us, keyframe, hidden_us, frame_us } = moof;
+                let start = match self.header.as_ref().and_then(|header| header.nal_format) {
+                    _ if !keyframe => FragmentStart::Dependent,
+                    Some(format) if !format.starts_with_idr(body) => FragmentStart::RecoveryPoint,
+                    _ => FragmentStart::Key,
+                };
+                let fragment = Fragment { bytes, start_us, end_us, duration_us, start, hidden_us, frame_us };
                 return Ok(Some(Mp4Piece::Fragment(fragment)));
             }
             _ => {}
@@ -143,6 +162,35 @@ struct Header {
     shift: i64,
     /// The media time of the first visible frame, in ticks of the track.
     shown_from: i64,
+    nal_format: Option<NalFormat>,
+}
+
+/// H.264 and HEVC, whose sync samples may be recovery points. A sample is a list of units, each behind its length.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct NalFormat {
+    is_hevc: bool,
+    length_bytes: usize,
+}
+
+impl NalFormat {
+    fn read(trak: &[u8]) -> Option<Self> {
+        let format = |kind, at: usize, is_hevc| {
+            Some(Self { is_hevc, length_bytes: usize::from(find_in_visual_entry(trak, kind)?.get(at)? & 3) + 1 })
+        };
+        format(b"avcC", 4, false).or_else(|| format(b"hvcC", 21, true))
+    }
+
+    /// Whether the first slice belongs to an IDR picture.
+    fn starts_with_idr(self, mut samples: &[u8]) -> bool {
+        while let Some((length, rest @ [header, ..])) = samples.split_at_checked(self.length_bytes) {
+            match (self.is_hevc, if self.is_hevc { header >> 1 & 0x3f } else { header & 0x1f }) {
+                (false, 5) | (true, 19 | 20) => return true,
+                (false, 1..=4) | (true, 0..=31) => return false,
+                _ => samples = rest.get(be_u32(length) as usize..).unwrap_or_default(),
+            }
+        }
+        false
+    }
 }
 
 impl Header {
@@ -156,7 +204,14 @@ impl Header {
         let trex = find(moov, b"mvex").and_then(|mvex| find(mvex, b"trex"));
         let trex = |at: usize| trex.and_then(|trex| u32_at(trex, at)).unwrap_or(0);
         let (shift, shown_from) = edits.map_or((0, 0), |elst| edits_of(elst, timescale, movie_timescale));
-        Ok(Self { timescale, default_duration: trex(12), default_flags: trex(20), shift, shown_from })
+        Ok(Self {
+            timescale,
+            default_duration: trex(12),
+            default_flags: trex(20),
+            shift,
+            shown_from,
+            nal_format: NalFormat::read(trak),
+        })
     }
 }
 
@@ -190,6 +245,7 @@ fn edits_of(elst: &[u8], timescale: u32, movie_timescale: u32) -> (i64, i64) {
 #[derive(Debug)]
 struct Moof {
     start_us: u64,
+    end_us: u64,
     duration_us: u64,
     keyframe: bool,
     hidden_us: u64,
@@ -204,18 +260,22 @@ impl Moof {
         let start = if tfdt.first() == Some(&1) { tfdt.get(4..12).map(be_u64) } else { u32_at(tfdt, 4).map(u64::from) };
         let start = start.ok_or(Mp4Error::Broken("tfdt"))?;
 
-        let mut duration = 0u64;
+        let (mut duration, mut end) = (0u64, 0);
         let mut first: Option<FirstSample> = None;
         for (_, trun) in boxes(traf).filter(|(kind, _)| kind == b"trun") {
             let run = Run::read(trun, &defaults).ok_or(Mp4Error::Broken("trun"))?;
+            end = run.end.saturating_add_unsigned(duration).max(end);
             duration = duration.saturating_add(run.duration);
             first = first.or(run.first);
         }
         let earliest = first.as_ref().map_or(0, |first| first.earliest).saturating_add_unsigned(start);
         let hidden = u64::try_from(header.shown_from.saturating_sub(earliest)).unwrap_or(0);
         let us = |ticks: u64| u64::try_from(u128::from(ticks) * 1_000_000 / u128::from(header.timescale)).ok();
+        let shown_us =
+            |ticks: i64| us(ticks.saturating_add(header.shift).max(0).cast_unsigned()).ok_or(Mp4Error::Broken("tfdt"));
         Ok(Self {
-            start_us: us(start.saturating_add_signed(header.shift)).ok_or(Mp4Error::Broken("tfdt"))?,
+            start_us: shown_us(earliest)?,
+            end_us: shown_us(end.saturating_add_unsigned(start))?,
             duration_us: us(duration).ok_or(Mp4Error::Broken("trun"))?,
             keyframe: first.as_ref().is_some_and(|first| first.flags & SAMPLE_IS_NON_SYNC == 0),
             hidden_us: us(hidden).unwrap_or(u64::MAX),
@@ -254,6 +314,8 @@ impl Defaults {
 #[derive(Debug)]
 struct Run {
     duration: u64,
+    /// The latest presentation time, with the duration of the last sample.
+    end: i64,
     /// `None` if the run has no samples.
     first: Option<FirstSample>,
 }
@@ -279,14 +341,15 @@ impl Run {
         if stride == 0 {
             let flags = explicit_first.unwrap_or(defaults.flags);
             let first = (samples > 0).then_some(FirstSample { flags, duration: defaults.duration, earliest: 0 });
-            return Some(Self { duration: u64::from(samples) * u64::from(defaults.duration), first });
+            let duration = u64::from(samples) * u64::from(defaults.duration);
+            return Some(Self { duration, end: i64::try_from(duration).ok()?, first });
         }
         let samples = usize::try_from(samples).ok()?;
         let entries = trun.get(at..)?.chunks_exact(stride).take(samples);
         if entries.len() != samples {
             return None;
         }
-        let mut run = Self { duration: 0, first: None };
+        let (mut run, mut latest) = (Self { duration: 0, end: 0, first: None }, 0);
         for entry in entries {
             let field = |field: usize| fields[field].then(|| u32_at(entry, place(field))).flatten();
             let duration = field(0).unwrap_or(defaults.duration);
@@ -297,35 +360,17 @@ impl Run {
             let first = run.first.get_or_insert(FirstSample { flags, duration, earliest: shown });
             first.earliest = first.earliest.min(shown);
             run.duration += u64::from(duration);
+            latest = shown.max(latest);
+            run.end = latest.saturating_add(duration.into());
         }
         Some(run)
     }
-}
-
-/// The boxes directly inside `parent`, with their contents. Stops at the first invalid one.
-fn boxes(parent: &[u8]) -> impl Iterator<Item = ([u8; 4], &[u8])> {
-    let mut rest = parent;
-    std::iter::from_fn(move || {
-        let length = usize::try_from(u32_at(rest, 0)?).ok()?;
-        let kind = fourcc(rest.get(4..8)?);
-        let body = rest.get(8..length)?;
-        rest.advance(length);
-        Some((kind, body))
-    })
-}
-
-fn find<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Option<&'a [u8]> {
-    boxes(parent).find(|(name, _)| name == kind).map(|(_, body)| body)
 }
 
 fn fourcc(name: &[u8]) -> [u8; 4] {
     let mut kind = [0; 4];
     kind.copy_from_slice(&name[..4]);
     kind
-}
-
-fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
-    bytes.get(at..at + 4).map(be_u32)
 }
 
 fn be_u32(bytes: &[u8]) -> u32 {
@@ -365,8 +410,9 @@ mod tests {
                 Mp4Piece::Fragment(Fragment {
                     bytes,
                     start_us,
+                    end_us: start_us + 40_000,
                     duration_us: 40_000,
-                    keyframe,
+                    start: if keyframe { FragmentStart::Key } else { FragmentStart::Dependent },
                     hidden_us,
                     frame_us: 20_000,
                 })

@@ -9,35 +9,28 @@
 //! - The lease is renewed until the upload is finished, also while it waits for a retry.
 //! - A stored original is kept, whatever happens to the tracks.
 
-use std::{
-    pin::pin,
-    sync::{
-        Mutex,
-        atomic::{AtomicU64, Ordering::Relaxed},
-    },
-    time::Duration,
-};
+use std::{pin::pin, sync::Mutex, time::Duration};
 
 use futures::{
-    SinkExt, StreamExt,
+    SinkExt,
     channel::mpsc,
-    future::{FutureExt, pending, select, try_join},
+    future::{FutureExt, pending, select, try_join, try_join_all},
     stream,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::{AssetId, Ballot, NodeId, UploadId},
-    layout::Layout,
-    limit::PAGE_ITEMS_MAX,
-    manifest::{ManifestHead, ORIGINAL_TRACK, Part, Track, TrackKind},
-    read::{ReadContext, gather::read_group},
+    id::{AssetId, Ballot, UploadId},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
 use super::{
-    host::{ProcessError, ProcessingStage, UploadEvent, UploadHost},
+    convert::{Conversion, Interruption},
+    host::{ProcessError, ProcessingStage, UploadEvent, UploadHost, unless_cancelled},
+    index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
-    make_track::{RetryHistory, TrackError, unless_cancelled},
+    sidecar::sidecar_tracks,
+    stored_part::StoredPart,
     track_plan::{MediaPlan, TrackPlan},
     writer::{ChunkedSegment, TrackWriter},
 };
@@ -50,13 +43,12 @@ use crate::{
             assets::SourceInfo,
             response::Response,
             settings::SettingName,
+            upgrade::UpgradeRecord,
             uploads::{UploadPhase, UploadRecord},
         },
     },
 };
 
-/// Tracks of one upload that are converted in parallel.
-const TRACKS_AT_ONCE: usize = 2;
 /// The delay before a retry doubles up to the maximum.
 const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_secs(60);
@@ -75,6 +67,15 @@ pub enum UploadOutcome {
     Declined,
     /// Processing was cancelled and continues later.
     Cancelled,
+}
+
+/// What the attempts of this node pass on to each other.
+#[derive(Debug, Default)]
+struct History {
+    /// This node has not received the file, and fetches the stored original.
+    is_guest: bool,
+    probe_kills: u32,
+    conversion: Option<Conversion>,
 }
 
 /// Why an attempt did not finish the upload.
@@ -97,6 +98,15 @@ impl From<Failure> for AttemptError {
         match failure.code {
             ErrorCode::Fenced | ErrorCode::NotFound | ErrorCode::Conflict => Self::NotOurs,
             _ => Self::Retry(failure),
+        }
+    }
+}
+
+impl From<Interruption> for AttemptError {
+    fn from(interruption: Interruption) -> Self {
+        match interruption {
+            Interruption::Failed(failure) => failure.into(),
+            Interruption::NewBallot => Self::NewBallot,
         }
     }
 }
@@ -131,10 +141,10 @@ pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> Upload
 
 async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
     let mut wait = RETRY_MIN;
-    let (mut is_guest, history) = (false, RetryHistory::default());
+    let mut history = History::default();
     loop {
         let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else { return UploadOutcome::Cancelled };
-        let mut broken = Box::pin(attempt(host, upload, &history, &mut is_guest)).await;
+        let mut broken = Box::pin(attempt(host, upload, &mut history)).await;
         drop(turn);
         if host.cancelled().now_or_never().is_some() {
             return UploadOutcome::Cancelled;
@@ -174,13 +184,7 @@ async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
     record.is_ok_and(|record| record.is_none_or(|record| record.is_over() || record.node != host.node().node_id()))
 }
 
-/// One attempt. With `is_guest` this node has not received the file, and fetches the stored original.
-async fn attempt<W: UploadHost>(
-    host: &W,
-    upload: UploadId,
-    history: &RetryHistory,
-    is_guest: &mut bool,
-) -> Result<(), AttemptError> {
+async fn attempt<W: UploadHost>(host: &W, upload: UploadId, history: &mut History) -> Result<(), AttemptError> {
     let record = {
         let state = host.node().linearizable_state().await?;
         let view = state.view();
@@ -196,9 +200,9 @@ async fn attempt<W: UploadHost>(
     {
         // before the takeover, because the former owner then deletes its spool
         host.check_spool_space(bytes).map_err(AttemptError::Decline)?;
-        *is_guest = true;
+        history.is_guest = true;
     }
-    Attempt::begin(host, upload, history).await?.finish(*is_guest).await
+    Attempt::begin(host, upload).await?.finish(history).await
 }
 
 /// One attempt with its own ballot.
@@ -206,14 +210,14 @@ struct Attempt<'a, W> {
     host: &'a W,
     record: UploadRecord,
     writer: TrackWriter<'a, W>,
-    history: &'a RetryHistory,
+    upgrade: UpgradeRecord,
     sha256: Hash,
     bytes: u64,
 }
 
 impl<'a, W: UploadHost> Attempt<'a, W> {
     /// Takes the upload over, which stops all earlier attempts.
-    async fn begin(host: &'a W, upload: UploadId, history: &'a RetryHistory) -> Result<Self, AttemptError> {
+    async fn begin(host: &'a W, upload: UploadId) -> Result<Self, AttemptError> {
         let take = Command::UploadTakeOver { upload, node: host.node().node_id() };
         let opened = host.node().propose(take).await?.into_result().map_err(Failure::from)?;
         let Response::Opened { ballot, asset, version, scheme, since, .. } = opened else {
@@ -228,7 +232,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let layout =
             view.layout(since)?.ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
         let writer = TrackWriter { host, asset, version, ballot, scheme, layout, committed: Mutex::default() };
-        Ok(Self { host, record, writer, history, sha256, bytes })
+        Ok(Self { host, record, writer, upgrade: view.upgrade()?, sha256, bytes })
     }
 
     fn asset(&self) -> AssetId {
@@ -243,11 +247,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         matches!(self.record.phase, UploadPhase::Stored { .. })
     }
 
-    async fn finish(self, is_guest: bool) -> Result<(), AttemptError> {
-        match self.steps().await {
+    async fn finish(self, history: &mut History) -> Result<(), AttemptError> {
+        match self.steps(history).await {
             Err(AttemptError::Rejected(failure)) => self.reject(failure).await,
             // another node may have enough room to finish it
-            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace && is_guest => {
+            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace && history.is_guest => {
                 Err(AttemptError::Decline(failure))
             }
             // waiting would keep the file in the spool, which needs room itself
@@ -256,7 +260,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         }
     }
 
-    async fn steps(&self) -> Result<(), AttemptError> {
+    async fn steps(&self, history: &mut History) -> Result<(), AttemptError> {
         self.report_stage(ProcessingStage::Probing);
         if !self.host.is_spooled(self.bytes)? {
             if !self.is_stored() {
@@ -267,32 +271,92 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             }
             unless_cancelled(self.host, self.fetch_original()).await??;
         }
-        let plan = match self.probe().await? {
+        let mut plan = match self.probe(&mut history.probe_kills).await? {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
             Err(why) => return Err(AttemptError::Rejected(rejected(why))),
         };
+        let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan)).await??;
+        self.fit_plan(&mut plan, &sidecars);
         if !self.is_stored() && self.record.options.keep_original {
             self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
             let track = unless_cancelled(self.host, self.store_original(&plan.source.container)).await??;
             let (upload, ballot, source) = (self.record.id, self.ballot(), plan.source.clone());
-            match self.propose(Command::OriginalStored { upload, ballot, source, track: Box::new(track) }).await? {
+            match self
+                .propose(Command::OriginalStored {
+                    upload,
+                    ballot,
+                    source,
+                    track: Box::new(track),
+                    sidecars: sidecars.clone(),
+                })
+                .await?
+            {
                 Response::Listed { video, .. } => self.host.on_event(UploadEvent::Listed(video)),
                 _ => return Err(AttemptError::NotOurs),
             }
         }
-        self.make_tracks(plan).await
+        if self.record.options.keep_original {
+            // they are committed with the original
+            sidecars.clear();
+        }
+        self.report_stage(ProcessingStage::Segmenting {
+            duration_ms: plan.source.duration_us / 1_000,
+            tracks: plan.tracks.len(),
+        });
+        let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan));
+        conversion.run(&self.writer, self.bytes).await?;
+        self.commit_or_reject(conversion, sidecars).await
+    }
+
+    /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may have committed them.
+    async fn store_sidecars(&self, plan: &MediaPlan) -> Result<Vec<Track>, AttemptError> {
+        if !self.upgrade.has_media_details() {
+            return Ok(Vec::new());
+        }
+        if self.is_stored() {
+            let head = self.host.node().linearizable_state().await?.view().head(self.asset())?;
+            return Ok(head
+                .into_iter()
+                .flat_map(|head| head.tracks)
+                .filter(|track| track.kind != TrackKind::Original)
+                .collect());
+        }
+        let sidecars = self.host.read_sidecars().await?;
+        let embedded = plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
+        let tracks = sidecar_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
+        let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
+            let whole =
+                ChunkedSegment { start_us: 0, duration_us: 0, chunks: self.writer.chunks(sidecar.data), memory: None };
+            self.writer.write(track, stream::iter([whole]), |_, _| {})
+        });
+        Ok(try_join_all(writes).await?)
+    }
+
+    /// Leaves out the tracks that the asset cannot have beside its original and these sidecars.
+    fn fit_plan(&self, plan: &mut MediaPlan, sidecars: &[Track]) {
+        let room = self.upgrade.tracks_max() - 1 - sidecars.len();
+        for (at, TrackPlan { stream, track, .. }) in plan.tracks.clone().into_iter().enumerate() {
+            if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
+                plan.leave_out(stream, "a file beside the video takes its place");
+            } else if track.kind == TrackKind::Poster && !self.upgrade.has_media_details() {
+                plan.leave_out(stream, "cover art, not video");
+            } else if at >= room {
+                plan.leave_out(stream, &format!("more than {room} tracks"));
+            }
+        }
     }
 
     /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next retry.
-    async fn probe(&self) -> Result<Result<MediaPlan, String>, AttemptError> {
+    async fn probe(&self, kills: &mut u32) -> Result<Result<MediaPlan, String>, AttemptError> {
         match unless_cancelled(self.host, self.host.probe()).await? {
             Ok(plan) => {
-                self.history.probe_deaths.store(0, Relaxed);
+                *kills = 0;
                 Ok(Ok(plan))
             }
             Err(ProcessError::NotRunnable(failure)) => Err(AttemptError::Retry(failure)),
-            Err(ProcessError::Killed(why)) if self.history.probe_deaths.fetch_add(1, Relaxed) < PROBE_KILLS_MAX => {
+            Err(ProcessError::Killed(why)) if *kills < PROBE_KILLS_MAX => {
+                *kills += 1;
                 Err(AttemptError::Retry(internal(why)))
             }
             Err(ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why)) => Ok(Err(why)),
@@ -314,47 +378,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let mut left = self.bytes;
         for no in 0..original.parts.len() {
             host.check_spool_space(left)?;
-            let (part, layouts, nodes) = self.original_part(&head, original, no).await?;
-            let cluster = node.cluster_view();
-            let is_silent = |node: &NodeId| cluster.target_state(*node).is_silent();
-            let mut away: Vec<_> = nodes.iter().copied().filter(is_silent).collect();
-            for chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
-                let (group, member) = part.group_of(head.asset, head.scheme, chunk);
-                let known =
-                    ReadContext { layouts: &layouts, nodes: &nodes, unavailable: &away, misplaced: &part.misplaced };
-                let got = read_group(node, head.asset, &group, &[member], &known).await;
-                away.extend(got.unavailable);
-                for bytes in got.members? {
-                    left = left.saturating_sub(bytes.len() as u64);
-                    file = host.append_spool(file, bytes).await?;
+            let mut stored = StoredPart::load(node, &head, original, no).await?;
+            for segment in stored.part.segments.clone() {
+                for chunk in &segment.chunks {
+                    file = host.append_spool(file, stored.read(node, &head, chunk).await?).await?;
                 }
+                left = left.saturating_sub(segment.bytes());
             }
         }
         Ok(host.sync_spool(file).await?)
-    }
-
-    /// A manifest part of the original, and where its chunks are.
-    async fn original_part(
-        &self,
-        head: &ManifestHead,
-        original: &Track,
-        no: usize,
-    ) -> Result<(Part, Vec<Layout>, Vec<NodeId>), AttemptError> {
-        let node = self.host.node();
-        let state = node.linearizable_state().await?;
-        let view = state.view();
-        let number = u32::try_from(no).unwrap_or(u32::MAX);
-        let stored = view.part(head.asset, head.version, original.ballot, ORIGINAL_TRACK, number)?;
-        let named = stored.filter(|bytes| original.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
-        let bytes = named.ok_or_else(|| internal(format!("manifest part {no} of the original is missing")))?;
-        let part = Part::decode(&bytes).map_err(|why| internal(format!("part {no} of the stored original: {why}")))?;
-        let layouts = node.layouts().for_reader(&view, head.placement_epoch)?;
-        let nodes = view.nodes(None, PAGE_ITEMS_MAX)?;
-        Ok((
-            part,
-            layouts.iter().map(|layout| (**layout).clone()).collect(),
-            nodes.iter().map(|node| node.id).collect(),
-        ))
     }
 
     async fn store_original(&self, container: &str) -> Result<Track, AttemptError> {
@@ -386,65 +418,27 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(track)
     }
 
-    /// Converts all tracks, [`TRACKS_AT_ONCE`] at a time, and commits them.
-    async fn make_tracks(&self, plan: MediaPlan) -> Result<(), AttemptError> {
-        let count = plan.tracks.len();
-        self.report_stage(ProcessingStage::Segmenting { duration_ms: plan.source.duration_us / 1_000, tracks: count });
-        let reached_ms: Vec<_> = (0..count).map(|_| AtomicU64::new(0)).collect();
-        let make = |(at, track): (usize, TrackPlan)| {
-            let reached_ms = &reached_ms;
-            async move {
-                let reached = |until_us: u64| {
-                    reached_ms[at].fetch_max(until_us / 1_000, Relaxed);
-                    let sum: u64 = reached_ms.iter().map(|reached| reached.load(Relaxed)).sum();
-                    self.host.on_event(UploadEvent::Progress(sum / reached_ms.len().max(1) as u64));
-                };
-                let made = self.writer.make_track(track.clone(), self.bytes, self.history, reached).await;
-                (track, made)
-            }
-        };
-        let mut making =
-            pin!(stream::iter(plan.tracks.clone().into_iter().enumerate()).map(make).buffered(TRACKS_AT_ONCE));
-        let (mut tracks, mut lost) = (Vec::new(), Vec::new());
-        while let Some((planned, made)) = making.next().await {
-            match made {
-                Ok(track) => tracks.push(track),
-                Err(TrackError::StoreFailed(failure)) => return Err(failure.into()),
-                Err(TrackError::NewBallot) => return Err(AttemptError::NewBallot),
-                Err(TrackError::Unusable(why) | TrackError::CopyFailed(why) | TrackError::Killed(why)) => {
-                    lost.push((planned, why))
-                }
-                Err(TrackError::HiddenStart) => lost.push((planned, "an edit list hides its first frames".to_owned())),
-            }
-            self.host.on_event(UploadEvent::TrackFinished);
-        }
-        self.commit_or_reject(plan, tracks, &lost).await
-    }
-
     /// The upload fails if a video has no video track, or an audio file no audio track. Other lost tracks are recorded.
-    async fn commit_or_reject(
-        &self,
-        plan: MediaPlan,
-        tracks: Vec<Track>,
-        lost: &[(TrackPlan, String)],
-    ) -> Result<(), AttemptError> {
+    async fn commit_or_reject(&self, conversion: &Conversion, sidecars: Vec<Track>) -> Result<(), AttemptError> {
+        let (mut plan, Conversion { made, lost, .. }) = (conversion.media.clone(), conversion);
         let has_video = plan.tracks.iter().any(|track| track.track.kind == TrackKind::Video);
         let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
-        let mut source = plan.source;
-        for (track, why) in lost {
-            self.host.on_event(UploadEvent::TrackSkipped { track: &track.track.name, why });
-            if let Some(stream) = source.streams.get_mut(track.stream) {
-                let note = format!("kept in the original only: {why}");
-                stream.note = Some(note.chars().take(REASON_CHARS_MAX / 2).collect());
-            }
-        }
+        lost.iter().for_each(|(track, why)| plan.leave_out(track.stream, why));
+        let tracks: Vec<_> = made.iter().map(|made| made.track.clone()).chain(sidecars).collect();
         if tracks.iter().any(|track| track.kind == main) {
-            return self.commit(tracks, Some(source), None).await;
+            if self.upgrade.has_media_details() {
+                let end_us = tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
+                plan.note_damage(end_us, conversion.had_read_errors);
+                for command in index_commands(self.asset(), made) {
+                    self.propose(command).await?;
+                }
+            }
+            return self.commit(tracks, Some(plan.source), None).await;
         }
         let why = |(track, why): &(TrackPlan, String)| format!("{} {}: {why}", track.track.kind.as_str(), track.codec);
         let why = lost.iter().map(why).collect::<Vec<_>>().join("; ");
         if self.record.options.keep_original {
-            self.commit(Vec::new(), Some(source), Some(why)).await
+            self.commit(Vec::new(), Some(plan.source), Some(why)).await
         } else {
             Err(AttemptError::Rejected(rejected(why)))
         }

@@ -4,7 +4,10 @@
 //! keyframe past [`SEGMENT_BYTES_SOFT`]. A stream with too few keyframes must be transcoded.
 
 use bytes::{Bytes, BytesMut};
-use vs_core::limit::{KEYFRAME_GAP_SECONDS_MAX, SEGMENT_SECONDS};
+use vs_core::{
+    limit::{KEYFRAME_GAP_SECONDS_MAX, SEGMENT_SECONDS},
+    media::index::{FragmentRef, FragmentStart},
+};
 
 use super::mp4::Fragment;
 
@@ -12,6 +15,28 @@ use super::mp4::Fragment;
 pub const SEGMENT_BYTES_SOFT: usize = 16 << 20;
 /// A stream with longer distances between keyframes cannot be cut.
 pub const SEGMENT_BYTES_MAX: usize = 32 << 20;
+/// A longer fragment ends with a frame that stands still. That time costs a seek nothing, so it needs no keyframe.
+const MOVING_FRAGMENT_US_MAX: u64 = 5_000_000;
+
+const REORDER_US_MAX: u64 = 500_000;
+/// The index leaves out a fragment that is closer to the one before, unless playing starts better there. A stream of nothing
+/// but keyframes has a fragment for each frame.
+const INDEX_STEP_US_MIN: u64 = 200_000;
+/// Most indexed fragments of a segment, whatever their times.
+const INDEX_ENTRIES_MAX: usize = 256;
+
+/// Adds the fragment at `offset` to the index of its segment.
+pub(crate) fn index_fragment(index: &mut Vec<FragmentRef>, offset: usize, fragment: &Fragment) {
+    let (time_us, start) = (fragment.start_us, fragment.start);
+    let is_useful =
+        index.last().is_none_or(|last| start > last.start || time_us.saturating_sub(last.time_us) >= INDEX_STEP_US_MIN);
+    if is_useful
+        && index.len() < INDEX_ENTRIES_MAX
+        && let Ok(offset) = u32::try_from(offset)
+    {
+        index.push(FragmentRef { offset, time_us, start });
+    }
+}
 
 /// A stream without a keyframe to cut at.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -29,6 +54,7 @@ pub struct MediaSegment {
     pub start_us: u64,
     pub duration_us: u64,
     pub bytes: Bytes,
+    pub fragments: Vec<FragmentRef>,
 }
 
 #[derive(Debug, Default)]
@@ -36,11 +62,14 @@ pub struct Segmenter {
     open: Option<OpenSegment>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct OpenSegment {
     start_us: u64,
     end_us: u64,
+    /// Its duration without still frames.
+    moving_us: u64,
     bytes: BytesMut,
+    fragments: Vec<FragmentRef>,
 }
 
 impl OpenSegment {
@@ -49,6 +78,7 @@ impl OpenSegment {
             start_us: self.start_us,
             duration_us: self.end_us.saturating_sub(self.start_us),
             bytes: self.bytes.freeze(),
+            fragments: self.fragments,
         }
     }
 
@@ -65,23 +95,30 @@ impl Segmenter {
     /// # Errors
     /// When the stream cannot be cut.
     pub fn push(&mut self, fragment: &Fragment) -> Result<Option<MediaSegment>, SegmentError> {
-        let ends = fragment.keyframe && self.open.as_ref().is_some_and(|open| open.wants_to_end(fragment.start_us));
-        let done = if ends { self.finish() } else { None };
-        if self.open.is_none() && !fragment.keyframe {
+        let is_keyframe = fragment.start != FragmentStart::Dependent;
+        let ended = self.open.take_if(|open| is_keyframe && open.wants_to_end(fragment.start_us));
+        let done = ended.map(|open| OpenSegment { end_us: fragment.start_us, ..open }.close());
+        if self.open.is_none() && !is_keyframe {
             return Err(SegmentError::StartsInside);
         }
-        let fresh = || OpenSegment { start_us: fragment.start_us, end_us: fragment.start_us, bytes: BytesMut::new() };
+        let fresh = || OpenSegment { start_us: fragment.start_us, ..OpenSegment::default() };
         let open = self.open.get_or_insert_with(fresh);
+        index_fragment(&mut open.fragments, open.bytes.len(), fragment);
         open.bytes.extend_from_slice(&fragment.bytes);
-        open.end_us = open.end_us.max(fragment.start_us.saturating_add(fragment.duration_us));
-        let length_us = open.end_us.saturating_sub(open.start_us);
-        if length_us > (SEGMENT_SECONDS + KEYFRAME_GAP_SECONDS_MAX) * 1_000_000 {
-            return Err(SegmentError::NoKeyframe(length_us));
+        // frames are reordered across fragments, but the long duration of a still frame is not
+        open.end_us = open.end_us.min(fragment.end_us.saturating_add(REORDER_US_MAX)).max(fragment.end_us);
+        open.moving_us += fragment.duration_us.min(MOVING_FRAGMENT_US_MAX);
+        if open.moving_us > (SEGMENT_SECONDS + KEYFRAME_GAP_SECONDS_MAX) * 1_000_000 {
+            return Err(SegmentError::NoKeyframe(open.moving_us));
         }
         if open.bytes.len() > SEGMENT_BYTES_MAX {
             return Err(SegmentError::TooLong(open.bytes.len()));
         }
         Ok(done)
+    }
+
+    pub(crate) fn buffered_bytes(&self) -> usize {
+        self.open.as_ref().map_or(0, |open| open.bytes.len())
     }
 
     /// The stream has ended. Returns its last segment.
@@ -101,7 +138,8 @@ mod tests {
             bytes: vec![u8::try_from(start_s % 251).expect("small"); bytes].into(),
             start_us: start_s * 1_000_000,
             duration_us: seconds * 1_000_000,
-            keyframe,
+            end_us: (start_s + seconds) * 1_000_000,
+            start: if keyframe { FragmentStart::Key } else { FragmentStart::Dependent },
             hidden_us: 0,
             frame_us: 40_000,
         }

@@ -1,12 +1,12 @@
 //! Decides from ffprobe's output how each stream is converted.
 //!
 //! Codecs that CMAF supports are copied, others are transcoded to H.264 and AAC, and text subtitles become WebVTT.
-//! Bitmap subtitles, pictures and data stay in the original only.
+//! The first picture becomes the poster. Bitmap subtitles, other pictures and data stay in the original only.
 
 use serde::Deserialize;
 use vs_core::{
-    limit::TRACKS_MAX,
-    manifest::{Track, TrackKind},
+    manifest::{POSTER_TRACK, Track, TrackKind},
+    media::picture::Hdr,
 };
 
 use crate::meta::table::assets::{SourceInfo, SourceStream};
@@ -15,14 +15,26 @@ use crate::meta::table::assets::{SourceInfo, SourceStream};
 pub const FRAME_SIDE_MAX: u32 = 16_384;
 /// Further streams of a file are ignored.
 const STREAMS_MAX: usize = 200;
-/// The stored original is one more track.
-const MEDIA_TRACKS_MAX: usize = TRACKS_MAX - 1;
+/// A file may be this much shorter than its header says, and count as whole.
+const MISSING_US_IGNORED: u64 = 500_000;
+const NOTE_CHARS_MAX: usize = 500;
 const CHANNELS_MAX: u32 = 32;
 /// A week. Longer durations in a header are ignored.
 const DURATION_S_MAX: f64 = 7.0 * 86_400.0;
 
+/// Containers whose clock may jump. ffmpeg sets it by the streams that it reads.
+pub(crate) const DISCONTINUOUS: &[&str] = &["mpegts", "mpeg", "ogg", "live_flv"];
+/// Containers with a header before each frame of AAC.
+pub(crate) const ADTS: &[&str] = &["mpegts", "mpeg", "aac"];
+/// Containers in which ffmpeg reports errors only if they are damaged. Recordings always begin with some.
+const INDEXED: &[&str] = &["mov", "matroska"];
+
+const LEFT_OUT: &str = "kept in the original only";
+const DAMAGED: &str = "ffmpeg reported errors in this file, so parts of it may not play";
+
 const VIDEO_COPIED: &[&str] = &["h264", "hevc", "av1", "vp9"];
 const AUDIO_COPIED: &[&str] = &["aac", "opus", "mp3", "ac3", "eac3", "flac"];
+const POSTERS_COPIED: &[&str] = &["mjpeg", "png"];
 const SUBTITLES_TEXT: &[&str] = &["subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "text"];
 
 /// How a stream becomes a track.
@@ -44,12 +56,74 @@ pub struct TrackPlan {
     pub track: Track,
     /// The codec in the uploaded file.
     pub codec: String,
+    pub hdr: Option<Hdr>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct MediaPlan {
     pub source: SourceInfo,
     pub tracks: Vec<TrackPlan>,
+    /// The duration by the header, or 0 if the container has no reliable one.
+    announced_us: u64,
+    /// ffmpeg takes a pause of one stream for a jump of the clock. It is told not to, unless sound and picture pause together.
+    pub(crate) keeps_gaps: bool,
+}
+
+impl MediaPlan {
+    pub(crate) fn is_container(&self, names: &[&str]) -> bool {
+        self.source.container.split(',').any(|name| names.contains(&name))
+    }
+
+    /// Records what has become of a stream.
+    pub(crate) fn set_note(&mut self, stream: usize, note: &str) {
+        if let Some(stream) = self.source.streams.get_mut(stream) {
+            stream.note = Some(note.chars().take(NOTE_CHARS_MAX).collect());
+        }
+    }
+
+    pub(crate) fn leave_out(&mut self, stream: usize, why: &str) {
+        self.tracks.retain(|track| track.stream != stream);
+        self.set_note(stream, &left_out(why));
+    }
+
+    /// Records what the file lacks if its tracks end at `end_us`.
+    pub(crate) fn note_damage(&mut self, end_us: u64, had_read_errors: bool) {
+        // a whole one may be longer than its sound and picture, by subtitles or edits
+        if self.is_container(INDEXED) && !had_read_errors {
+            return;
+        }
+        self.source.missing_us =
+            Some(self.announced_us.saturating_sub(end_us)).filter(|missing| *missing > MISSING_US_IGNORED);
+        if self.is_container(INDEXED)
+            && self.source.missing_us.is_none()
+            && let Some(first) = self.tracks.first()
+        {
+            self.set_note(first.stream, DAMAGED);
+        }
+    }
+}
+
+fn left_out(why: &str) -> String {
+    format!("{LEFT_OUT}: {why}")
+}
+
+/// The notes about sound and picture that somebody who uploads the file has to know.
+#[must_use]
+pub fn source_warnings(source: &SourceInfo) -> Vec<String> {
+    let warning = |(at, SourceStream { kind, codec, note, .. }): (usize, &SourceStream)| {
+        let is_played = kind == "audio" || (kind == "video" && !POSTERS_COPIED.contains(&codec.as_str()));
+        match note.as_deref()? {
+            DAMAGED => Some(DAMAGED.to_owned()),
+            note => (is_played && note.starts_with(LEFT_OUT)).then(|| format!("{kind} stream {at} is {note}")),
+        }
+    };
+    source.streams.iter().enumerate().filter_map(warning).collect()
+}
+
+/// A language code in lower case, if the text can be one.
+pub(crate) fn language_code(text: &str) -> Option<String> {
+    let is_code = (2..=16).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    (is_code && text != "und").then(|| text.to_ascii_lowercase())
 }
 
 /// A rejected file, and why.
@@ -65,7 +139,12 @@ impl TrackPlan {
     fn transcoded(mut self) -> Self {
         self.mode = ConversionMode::Transcode;
         self.track.transcoded_from = Some(self.codec.clone());
-        self.track.codec = if self.track.kind == TrackKind::Video { "h264" } else { "aac" }.to_owned();
+        self.track.codec = match self.track.kind {
+            TrackKind::Video => "h264",
+            TrackKind::Poster => "mjpeg",
+            _ => "aac",
+        }
+        .to_owned();
         self
     }
 
@@ -81,72 +160,22 @@ impl TrackPlan {
         }
     }
 
-    /// ffmpeg's arguments after `-i INPUT`. The track goes to standard output.
-    #[must_use]
-    pub fn output_args(&self) -> Vec<String> {
-        let mut args = vec!["-map".to_owned(), format!("0:{}", self.stream)];
-        let mut add = |more: &[&str]| args.extend(more.iter().map(|&arg| arg.to_owned()));
-        add(&["-map_metadata", "-1", "-map_chapters", "-1", "-dn"]);
-        match (self.track.kind, self.mode) {
-            (TrackKind::Subtitle, _) => {
-                add(&["-c:s", "webvtt", "-f", "webvtt", "pipe:1"]);
-                return args;
+    pub(crate) fn decodes_video(&self) -> bool {
+        self.track.kind == TrackKind::Video && self.mode == ConversionMode::Transcode
+    }
+
+    /// What `show` says of its stream.
+    pub(crate) fn note(&self) -> Option<String> {
+        match (self.track.kind, self.mode, self.hdr) {
+            (TrackKind::Poster, ..) => Some("the poster".to_owned()),
+            (_, ConversionMode::Copy | ConversionMode::CopyTrimmed, _) => None,
+            (.., Some(hdr)) => {
+                Some(format!("HDR ({}), tone-mapped and transcoded to {}", hdr.as_str(), self.track.codec))
             }
-            (_, ConversionMode::Copy) => add(&["-c", "copy"]),
-            (_, ConversionMode::CopyTrimmed) => add(&["-c", "copy", "-copypriorss", "0"]),
-            (TrackKind::Video, ConversionMode::Transcode) => add(VIDEO_ENCODER),
-            (_, ConversionMode::Transcode) => {
-                add(&["-c:a", "aac", "-b:a", &format!("{}k", 96.max(64 * self.track.channels.min(8)))]);
-                if self.track.sample_rate > 96_000 {
-                    add(&["-ar", "48000"]);
-                }
-            }
+            (.., None) => Some(format!("transcoded to {}", self.track.codec)),
         }
-        if self.track.codec == "hevc" {
-            add(&["-tag:v", "hvc1"]);
-        }
-        add(MUXER);
-        args
     }
 }
-
-/// A keyframe at least every 2 s, exactly where segments may be cut. Every frame keeps its time.
-const VIDEO_ENCODER: &[&str] = &[
-    "-c:v",
-    "libx264",
-    "-preset",
-    "veryfast",
-    "-crf",
-    "20",
-    "-pix_fmt",
-    "yuv420p",
-    "-sc_threshold",
-    "0",
-    "-force_key_frames",
-    "expr:gte(t,n_forced*2)",
-    "-fps_mode",
-    "passthrough",
-    "-vf",
-    "pad=ceil(iw/2)*2:ceil(ih/2)*2",
-    "-threads",
-    "2",
-];
-
-/// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also keeps edit lists
-/// correct.
-const MUXER: &[&str] = &[
-    "-strict",
-    "experimental",
-    "-movflags",
-    "+delay_moov+default_base_moof+frag_keyframe+skip_trailer",
-    "-frag_duration",
-    "1900000",
-    "-max_muxing_queue_size",
-    "4096",
-    "-f",
-    "mp4",
-    "pipe:1",
-];
 
 #[derive(Debug, Deserialize)]
 struct Probe {
@@ -160,6 +189,7 @@ struct Probe {
 #[serde(default)]
 struct Format {
     format_name: String,
+    start_time: Option<String>,
     duration: Option<String>,
 }
 
@@ -173,6 +203,12 @@ struct Stream {
     height: u32,
     pix_fmt: Option<String>,
     avg_frame_rate: String,
+    color_transfer: String,
+    start_time: Option<String>,
+    nb_frames: String,
+    has_b_frames: u32,
+    time_base: String,
+    side_data_list: Vec<SideData>,
     sample_rate: Option<String>,
     channels: u32,
     tags: Tags,
@@ -183,6 +219,16 @@ struct Stream {
 #[serde(default)]
 struct Tags {
     language: Option<String>,
+    /// In Matroska: when the stream ends, as `01:30:00.040000000`.
+    #[serde(rename = "DURATION")]
+    end: String,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct SideData {
+    /// In degrees.
+    rotation: f64,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -201,32 +247,57 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         container: probe.format.format_name.chars().take(100).collect(),
         duration_us: duration_us(probe.format.duration.as_deref()),
         streams: Vec::new(),
+        missing_us: None,
     };
     let mut tracks: Vec<TrackPlan> = Vec::new();
     let mut remarks = Vec::new();
+    let has_film = probe.streams.iter().any(|stream| stream.codec_type == "video" && !stream.is_one_picture());
     for stream in probe.streams.iter().take(STREAMS_MAX) {
         let mut seen = stream.describe();
-        match stream.classify() {
-            Ok((kind, mode)) if tracks.len() < MEDIA_TRACKS_MAX => {
-                let number = tracks.iter().filter(|track| track.track.kind == kind).count();
-                let plan = stream.track_plan(kind, mode, number);
-                if mode == ConversionMode::Transcode {
-                    seen.note = Some(format!("transcoded to {}", plan.track.codec));
-                }
+        let count = |kind| tracks.iter().filter(|track| track.track.kind == kind).count();
+        match stream.classify(has_film) {
+            Ok((TrackKind::Poster, _)) if count(TrackKind::Poster) > 0 => {
+                seen.note = Some(left_out("a further picture"))
+            }
+            Ok((kind, mode)) => {
+                // AVI does not say when reordered frames are shown: only a decoder knows
+                let mode =
+                    if source.container == "avi" && stream.has_b_frames > 0 { ConversionMode::Transcode } else { mode };
+                let plan = stream.track_plan(kind, mode, count(kind));
+                seen.note = plan.note();
                 tracks.push(plan);
             }
-            Ok(_) => seen.note = Some(format!("kept in the original only: more than {MEDIA_TRACKS_MAX} tracks")),
             Err(why) => {
                 remarks.push(format!("stream {}: {} {}: {why}", stream.index, seen.kind, seen.codec));
-                seen.note = Some(format!("kept in the original only: {why}"));
+                seen.note = Some(left_out(why));
             }
         }
         source.streams.push(seen);
     }
-    if !tracks.iter().any(|track| matches!(track.track.kind, TrackKind::Video | TrackKind::Audio)) {
+    if !tracks.iter().any(|track| track.track.kind.is_audio_or_video()) {
         return Err(MediaError::NothingPlayable(remarks));
     }
-    Ok(MediaPlan { source, tracks })
+    let has_both =
+        [TrackKind::Video, TrackKind::Audio].iter().all(|kind| tracks.iter().any(|plan| plan.track.kind == *kind));
+    let keeps_gaps = has_both && DISCONTINUOUS.contains(&source.container.as_str());
+    Ok(MediaPlan { source, tracks, announced_us: probe.announced_us(), keeps_gaps })
+}
+
+impl Probe {
+    fn announced_us(&self) -> u64 {
+        let [start_us, end_us] =
+            [&self.format.start_time, &self.format.duration].map(|time| duration_us(time.as_deref()));
+        match self.format.format_name.split(',').next() {
+            Some("mov" | "matroska" | "mxf" | "flac") => end_us.saturating_sub(start_us),
+            // some writers give its length, others its end
+            Some("flv") => end_us.checked_sub(start_us).unwrap_or(end_us),
+            // ffprobe shortens the duration to the length of the file, but not the number of frames
+            Some("avi") => {
+                self.streams.iter().find(|stream| stream.codec_type == "video").and_then(Stream::frames_us).unwrap_or(0)
+            }
+            _ => 0,
+        }
+    }
 }
 
 impl Stream {
@@ -234,17 +305,47 @@ impl Stream {
         self.sample_rate.as_deref().and_then(|rate| rate.parse().ok()).unwrap_or(0)
     }
 
-    /// What the stream becomes, or why it is ignored.
-    fn classify(&self) -> Result<(TrackKind, ConversionMode), &'static str> {
+    /// The duration of an AVI stream, which has a frame for each tick.
+    fn frames_us(&self) -> Option<u64> {
+        let (seconds, ticks) = fraction(&self.time_base)?;
+        let us =
+            self.nb_frames.parse::<u64>().ok()?.checked_mul(seconds)?.checked_mul(1_000_000)?.checked_div(ticks)?;
+        // a file that was written to a pipe has a placeholder
+        (us as f64 <= DURATION_S_MAX * 1e6).then_some(us)
+    }
+
+    fn is_one_picture(&self) -> bool {
+        let is_short = |end_s| {
+            let length_us = duration_us(Some(end_s)).saturating_sub(duration_us(self.start_time.as_deref()));
+            // less than one and a half frames
+            length_us * u64::from(fps_milli(&self.avg_frame_rate).max(1_000)) < 1_500_000_000
+        };
+        let has_length = !self.nb_frames.is_empty() || !self.tags.end.is_empty();
+        self.disposition.attached_pic != 0
+            || self.nb_frames == "1"
+            || self.tags.end.strip_prefix("00:00:").is_some_and(is_short)
+            || (!has_length && POSTERS_COPIED.contains(&self.codec_name.as_str()))
+    }
+
+    /// Width and height after its rotation.
+    fn size(&self) -> (u32, u32) {
+        let is_turned = self.side_data_list.iter().any(|data| (data.rotation.rem_euclid(180.0) - 90.0).abs() < 1.0);
+        if is_turned { (self.height, self.width) } else { (self.width, self.height) }
+    }
+
+    /// What the stream becomes, or why it is ignored. `has_film`: the file has a video stream of several frames.
+    fn classify(&self, has_film: bool) -> Result<(TrackKind, ConversionMode), &'static str> {
         let codec = self.codec_name.as_str();
         let mode =
             |copied: &[&str]| if copied.contains(&codec) { ConversionMode::Copy } else { ConversionMode::Transcode };
         match self.codec_type.as_str() {
-            "video" if self.disposition.attached_pic != 0 => Err("cover art, not video"),
             "video" if self.width == 0 || self.height == 0 || self.pix_fmt.is_none() => {
                 Err("unknown frame size or pixel format")
             }
             "video" if self.width.max(self.height) > FRAME_SIDE_MAX => Err("the picture is too large"),
+            "video" if self.disposition.attached_pic != 0 || (has_film && self.is_one_picture()) => {
+                Ok((TrackKind::Poster, mode(POSTERS_COPIED)))
+            }
             "video" => Ok((TrackKind::Video, mode(VIDEO_COPIED))),
             "audio" if codec.is_empty() || self.channels == 0 || self.sample_rate() == 0 => {
                 Err("unknown codec, channel count or sample rate")
@@ -258,19 +359,17 @@ impl Stream {
     }
 
     fn language(&self) -> Option<String> {
-        let language = self.tags.language.as_deref().filter(|code| *code != "und")?;
-        let sound =
-            (2..=16).contains(&language.len()) && language.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-        sound.then(|| language.to_ascii_lowercase())
+        language_code(self.tags.language.as_deref()?)
     }
 
     fn describe(&self) -> SourceStream {
+        let (width, height) = self.size();
         SourceStream {
             kind: self.codec_type.chars().take(20).collect(),
             codec: self.codec_name.chars().take(40).collect(),
             language: self.language(),
-            width: self.width,
-            height: self.height,
+            width,
+            height,
             fps_milli: fps_milli(&self.avg_frame_rate),
             channels: self.channels,
             sample_rate: self.sample_rate(),
@@ -279,21 +378,28 @@ impl Stream {
     }
 
     fn track_plan(&self, kind: TrackKind, mode: ConversionMode, number: usize) -> TrackPlan {
-        let letter = match kind {
-            TrackKind::Video => 'v',
-            TrackKind::Audio => 'a',
-            _ => 's',
+        let name = match kind {
+            TrackKind::Video => format!("v{number}"),
+            TrackKind::Audio => format!("a{number}"),
+            TrackKind::Poster => POSTER_TRACK.to_owned(),
+            _ => format!("s{number}"),
         };
+        let hdr = match self.color_transfer.as_str() {
+            "smpte2084" => Some(Hdr::Pq),
+            "arib-std-b67" => Some(Hdr::Hlg),
+            _ => None,
+        };
+        let (width, height) = self.size();
         let track = Track {
             language: self.language(),
-            width: self.width,
-            height: self.height,
+            width,
+            height,
             fps_milli: if kind == TrackKind::Video { fps_milli(&self.avg_frame_rate) } else { 0 },
             sample_rate: self.sample_rate(),
             channels: self.channels,
-            ..Track::new(format!("{letter}{number}"), kind, &self.codec_name)
+            ..Track::new(name, kind, &self.codec_name)
         };
-        let plan = TrackPlan { stream: self.index, mode, track, codec: self.codec_name.clone() };
+        let plan = TrackPlan { stream: self.index, mode, track, codec: self.codec_name.clone(), hdr };
         match (kind, mode) {
             (TrackKind::Subtitle, _) => {
                 let mut plan = plan;
@@ -313,10 +419,14 @@ fn duration_us(seconds: Option<&str>) -> u64 {
     (seconds.unwrap_or(0.0) * 1e6) as u64
 }
 
+fn fraction(text: &str) -> Option<(u64, u64)> {
+    let (numerator, denominator) = text.split_once('/')?;
+    Some((numerator.parse().ok()?, denominator.parse().ok()?))
+}
+
 /// `30000/1001` as thousandths of a frame per second.
 fn fps_milli(rate: &str) -> u32 {
-    let parts = rate.split_once('/').and_then(|(n, d)| Some((n.parse::<u64>().ok()?, d.parse::<u64>().ok()?)));
-    let milli = parts.and_then(|(n, d)| n.checked_mul(1000)?.checked_div(d)).unwrap_or(0);
+    let milli = fraction(rate).and_then(|(n, d)| n.checked_mul(1000)?.checked_div(d)).unwrap_or(0);
     u32::try_from(milli).ok().filter(|milli| *milli <= 1_000_000).unwrap_or(0)
 }
 
@@ -346,7 +456,8 @@ mod tests {
                 ("v0", 0, ConversionMode::Copy, "h264"),
                 ("a0", 1, ConversionMode::Transcode, "aac"),
                 ("a1", 2, ConversionMode::Copy, "opus"),
-                ("s0", 3, ConversionMode::Transcode, "webvtt")
+                ("s0", 3, ConversionMode::Transcode, "webvtt"),
+                ("poster", 5, ConversionMode::Copy, "mjpeg")
             ]
         );
         assert_eq!((plan.source.duration_us, plan.source.streams[0].fps_milli), (12_500_000, 29_970));

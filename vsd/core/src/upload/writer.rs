@@ -17,7 +17,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use futures::{StreamExt, channel::mpsc::Receiver, future::poll_fn, lock, stream::FuturesUnordered};
+use futures::{Stream, StreamExt, future::poll_fn, lock, stream::FuturesUnordered};
 use vs_core::{
     error::Failure,
     group::ChunkGroup,
@@ -25,7 +25,7 @@ use vs_core::{
     id::{AssetId, Ballot, Version},
     layout::{Layout, Scheme},
     limit::STRIPE_DATA,
-    manifest::{MisplacedReplica, Track},
+    manifest::{MisplacedReplica, Track, chunk_lengths},
     read::gather::ChunkSource,
 };
 
@@ -171,6 +171,13 @@ impl<W: UploadHost> TrackWriter<'_, W> {
         (copies, if self.scheme.is_erasure_coded() { STRIPE_DATA + 1 } else { copies / 2 + 1 })
     }
 
+    pub(crate) fn chunks(&self, mut segment: Bytes) -> Vec<Bytes> {
+        chunk_lengths(segment.len(), self.host.chunk_bytes_max())
+            .into_iter()
+            .map(|length| segment.split_to(length))
+            .collect()
+    }
+
     /// Writes the segments of a track as they come. `stored` receives the stored duration and bytes.
     ///
     /// # Errors
@@ -178,7 +185,7 @@ impl<W: UploadHost> TrackWriter<'_, W> {
     pub(crate) async fn write(
         &self,
         track: Track,
-        mut segments: Receiver<ChunkedSegment<W::MemoryPermit>>,
+        mut segments: impl Stream<Item = ChunkedSegment<W::MemoryPermit>> + Send + Unpin,
         stored: impl Fn(u64, u64) + Send + Sync,
     ) -> Result<Track, Failure> {
         let name: Arc<str> = track.name.as_str().into();

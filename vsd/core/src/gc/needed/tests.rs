@@ -98,7 +98,13 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
         assert!(matches!(answer, Response::Part { .. }), "{answer:?}");
     }
     let source = SourceInfo::default();
-    let stored = Command::OriginalStored { upload, ballot, source: source.clone(), track: Box::new(track) };
+    let stored = Command::OriginalStored {
+        upload,
+        ballot,
+        source: source.clone(),
+        track: Box::new(track),
+        sidecars: Vec::new(),
+    };
     assert!(matches!(sim.run(stored), Response::Listed { .. }));
     let failure = Some("no tracks".to_owned());
     sim.run(Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure });

@@ -110,7 +110,8 @@ impl MaintenanceHost for TestDirectory {
 
     async fn scan_superblocks<T: Send>(&self, scan: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
         let found = scan(&self.reader);
-        if let Some((action, percent)) = self.action.lock().expect("no panic before").take() {
+        let action = self.action.lock().expect("no panic before").take();
+        if let Some((action, percent)) = action {
             assert!(self.with_state(|state| state.apply_compaction_action(
                 action,
                 percent,

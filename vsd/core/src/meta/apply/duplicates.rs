@@ -4,6 +4,7 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AssetId, VideoId},
+    limit::TAGS_MAX,
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
@@ -13,7 +14,7 @@ use crate::meta::table::{
     rejection::{Reason, Rejection},
     response::Response,
     uploads::{OnDuplicate, TrackOptions, UploadEnd, UploadRecord},
-    videos::{self, VideoRecord},
+    videos::{self, UploadedAgain, VideoRecord},
 };
 
 /// Most videos that share an asset: moving them to another one is one step.
@@ -59,7 +60,7 @@ impl ApplyContext<'_, '_> {
             }
             OnDuplicate::Skip => {
                 upload.video = duplicate.video;
-                UploadEnd::Duplicate { restored: self.restore(duplicate.video)? }
+                UploadEnd::Duplicate { restored: self.restore_as_uploaded(duplicate.video, &upload)? }
             }
         };
         upload.asset = duplicate.asset;
@@ -89,11 +90,37 @@ impl ApplyContext<'_, '_> {
         self.delete_asset(replaced)?;
         match video {
             Some(video) if upload.on_duplicate != OnDuplicate::New => {
-                self.restore(video.id)?;
+                self.restore_as_uploaded(video.id, upload)?;
                 Ok(video.id)
             }
             _ => self.list_video(upload, asset.id),
         }
+    }
+
+    /// Answers an upload with a video. One from the trash gets what the upload says of it; returns whether it was there.
+    fn restore_as_uploaded(&mut self, id: VideoId, upload: &UploadRecord) -> Result<bool, ApplyError> {
+        let was_trashed = self.restore(id)?;
+        if !self.view().upgrade()?.has_media_details() {
+            return Ok(was_trashed);
+        }
+        self.txn.put::<UploadedAgain>(&(), &id);
+        if was_trashed && let Some(mut video) = self.view().video(id)? {
+            video.tags.extend(upload.tags.clone());
+            if video.tags.len() > TAGS_MAX {
+                video.tags.clone_from(&upload.tags);
+            }
+            if !upload.description.is_empty() {
+                video.description.clone_from(&upload.description);
+            }
+            // the name of its file is no new title
+            if video.file_names().all(|name| name != upload.title) {
+                video.title.clone_from(&upload.title);
+            }
+            video.file_modified_ms = video.file_modified_ms.or(upload.file_modified_ms);
+
+            videos::put(self.txn, &video)?;
+        }
+        Ok(was_trashed)
     }
 
     fn move_videos(&mut self, from: AssetId, to: AssetId) -> Result<(), ApplyError> {
@@ -126,8 +153,12 @@ impl ApplyContext<'_, '_> {
             trashed: None,
             views: 0,
             listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
+            file_modified_ms: upload.file_modified_ms,
         };
         videos::put(self.txn, &video)?;
+        if self.txn.load::<UploadedAgain>(&())?.is_some() {
+            self.txn.delete::<UploadedAgain>(&());
+        }
         self.event(EventKind::VideoListed { video: video.id, asset })?;
         Ok(video.id)
     }

@@ -17,7 +17,7 @@ use crate::meta::{
         counters::{self, Counter},
         events::EventKind,
         layouts,
-        parts::{MisplacedRows, PartId, Parts},
+        parts::{IndexPages, MisplacedRows, PartId, Parts},
         rejection::Reason,
         response::Response,
         uploads::{UploadEnd, UploadPhase, UploadRecord, Uploads},
@@ -190,10 +190,13 @@ impl ApplyContext<'_, '_> {
             return Ok(true);
         }
         let is_misplaced = asset.as_ref().is_some_and(AssetRecord::has_misplaced_replicas);
-        if !is_misplaced && self.cleanup_misplaced(id)? {
+        if !is_misplaced && self.delete_first_row::<MisplacedRows>(id)? {
             return Ok(true);
         }
         let is_dead = asset.is_none_or(|asset| asset.state == AssetState::Dead);
+        if is_dead && self.delete_first_row::<IndexPages>(id)? {
+            return Ok(true);
+        }
         self.txn.delete::<Cleanup>(&id);
         if is_dead {
             self.txn.delete::<Assets>(&id);
@@ -201,11 +204,11 @@ impl ApplyContext<'_, '_> {
         Ok(true)
     }
 
-    fn cleanup_misplaced(&mut self, id: AssetId) -> Result<bool, ApplyError> {
-        let (from, to) = (key::<MisplacedRows>(&id), key::<MisplacedRows>(&id.next()));
-        let first = range::<MisplacedRows>(self.txn, &from, &to, 1)?.into_iter().next();
-        if let Some((replica, _)) = &first {
-            self.txn.delete::<MisplacedRows>(replica);
+    /// Returns whether the table had a row of the asset.
+    fn delete_first_row<T: TableDef>(&mut self, id: AssetId) -> Result<bool, ApplyError> {
+        let first = page::<T>(self.txn, &key::<T>(&id), None, 1)?.pop();
+        if let Some((row, _)) = &first {
+            self.txn.delete::<T>(row);
         }
         Ok(first.is_some())
     }

@@ -105,9 +105,10 @@ impl ApplyContext<'_, '_> {
             Command::UploadTakeOver { upload, node } => self.upload_take_over(*upload, *node),
             Command::LeaseRenew { upload, ballot } => self.lease_renew(*upload, *ballot),
             Command::PartPut { asset, version, ballot, part } => self.part_put(*asset, *version, *ballot, part),
-            Command::OriginalStored { upload, ballot, source, track } => {
-                self.original_stored(*upload, *ballot, source, track)
+            Command::OriginalStored { upload, ballot, source, track, sidecars } => {
+                self.original_stored(*upload, *ballot, source, track, sidecars)
             }
+            Command::IndexPut { asset, pages } => self.index_put(*asset, pages),
             Command::Commit { upload, ballot, tracks, source, failure } => {
                 self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref())
             }

@@ -7,6 +7,7 @@ use vs_core::{
     layout::Scheme,
     limit::{INIT_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
     manifest::{ChunkRef, Part, PartRef, StripeParity, Track},
+    media::index::IndexPage,
 };
 
 use super::{
@@ -15,7 +16,7 @@ use super::{
 };
 use crate::meta::table::{
     assets::{AssetRecord, AssetState, IngestStatus},
-    parts::{PartBytes, Parts, is_track_name},
+    parts::{IndexPages, PartBytes, Parts, is_track_name},
     rejection::{Reason, Subject},
     response::Response,
 };
@@ -67,6 +68,14 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<Parts>(&id, &PartBytes(bytes.to_vec()));
         self.record_misplaced(record, &part)?;
         Ok(Response::Part { hash })
+    }
+
+    pub(crate) fn index_put(&mut self, asset: AssetId, pages: &[IndexPage]) -> ApplyResult {
+        if self.view().asset(asset)?.is_none_or(|asset| asset.state == AssetState::Dead) {
+            return reject(Reason::AssetDead { asset });
+        }
+        pages.iter().for_each(|page| self.txn.put::<IndexPages>(&(asset, page.track, page.no), page));
+        Ok(Response::Done)
     }
 
     /// Refuses a track that does not match its stored parts of a version. Returns the hash of what it plays.

@@ -3,7 +3,6 @@
 use vs_core::{
     hash::Hash,
     id::{Ballot, UploadId, VideoId},
-    limit::TRACKS_MAX,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
@@ -29,6 +28,7 @@ impl ApplyContext<'_, '_> {
         ballot: Ballot,
         source: &SourceInfo,
         track: &Track,
+        sidecars: &[Track],
     ) -> ApplyResult {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
@@ -47,11 +47,12 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::OriginalMismatch);
         }
         self.check_track(&asset, asset.version, asset.scheme, track)?;
+        self.check_new_tracks(&asset, sidecars)?;
         if let Some(duplicate) = self.find_duplicate(&sha256, &asset.options)? {
             return self.end_as_duplicate(upload, duplicate);
         }
         asset.status = IngestStatus::Processing;
-        asset.tracks = vec![track.clone()];
+        asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
         upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
         upload.phase = UploadPhase::Stored { sha256, bytes };
         upload.last_active = self.now;
@@ -76,7 +77,9 @@ impl ApplyContext<'_, '_> {
             Some(reason) => IngestStatus::Failed { reason: reason.to_owned() },
             None => IngestStatus::Ready,
         };
-        asset.tracks.extend_from_slice(tracks);
+        // between the original and its sidecars
+        let at = asset.tracks.len().min(1);
+        asset.tracks.splice(at..at, tracks.iter().cloned());
         match (&upload.phase, source) {
             (UploadPhase::Stored { .. }, None) => {}
             // making the tracks revealed more about the streams than the probe did
@@ -142,12 +145,20 @@ impl ApplyContext<'_, '_> {
             None if tracks.is_empty() => return reject(Reason::TracksMissing),
             _ => check_text(Subject::FailureReason, failure.unwrap_or_default(), REASON_CHARS_MAX)?,
         }
-        check_count(Subject::Tracks, asset.tracks.len().saturating_add(tracks.len()), TRACKS_MAX)?;
+        self.check_new_tracks(asset, tracks)
+    }
+
+    fn check_new_tracks(&self, asset: &AssetRecord, tracks: &[Track]) -> Result<(), ApplyError> {
+        check_count(
+            Subject::Tracks,
+            asset.tracks.len().saturating_add(tracks.len()),
+            self.view().upgrade()?.tracks_max(),
+        )?;
         for (i, track) in tracks.iter().enumerate() {
             if track.kind == TrackKind::Original || track.name == ORIGINAL_TRACK {
                 return reject(Reason::OriginalAmongTracks);
             }
-            if tracks[..i].iter().any(|other| other.name == track.name) {
+            if tracks[..i].iter().chain(&asset.tracks).any(|other| other.name == track.name) {
                 return reject(Reason::TrackRepeated { track: track.name.clone() });
             }
             self.check_track(asset, asset.version, asset.scheme, track)?;

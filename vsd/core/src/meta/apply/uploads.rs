@@ -71,6 +71,7 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::NotBootstrapped);
         };
         self.require_registered_node(begin.node)?;
+        let has_dates = self.view().upgrade()?.has_media_details();
         let mut options = begin.options.clone();
         options.renditions.sort();
         options.renditions.dedup();
@@ -94,6 +95,7 @@ impl ApplyContext<'_, '_> {
             redundancy: begin.redundancy,
             on_duplicate: begin.on_duplicate,
             phase: UploadPhase::Receiving,
+            file_modified_ms: begin.file_modified_ms.filter(|_| has_dates),
         })
     }
 

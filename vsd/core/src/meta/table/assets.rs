@@ -77,6 +77,9 @@ pub struct SourceInfo {
     pub container: String,
     pub duration_us: u64,
     pub streams: Vec<SourceStream>,
+    /// How much earlier the file ends than its header says.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_us: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -183,6 +186,12 @@ impl AssetRecord {
     #[must_use]
     pub fn replicated_bytes(&self, scheme: Scheme, room: usize) -> u64 {
         self.track_bytes().saturating_mul(u64::try_from(scheme.width().min(room)).unwrap_or(0))
+    }
+
+    /// See [`SourceInfo::missing_us`].
+    #[must_use]
+    pub fn missing_ms(&self) -> u64 {
+        self.source.as_ref().and_then(|source| source.missing_us).unwrap_or(0) / 1_000
     }
 
     /// The size of one copy of all tracks.
@@ -301,6 +310,7 @@ mod tests {
                 container: text.to_owned(),
                 duration_us: number,
                 streams: vec![SourceStream { note: Some(text.to_owned()), ..SourceStream::default() }],
+                missing_us: None,
             }),
             tracks: vec![track],
             handoffs: number,

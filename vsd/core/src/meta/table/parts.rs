@@ -1,4 +1,4 @@
-//! Manifest parts, and the misplaced replicas that they name.
+//! Manifest parts, the misplaced replicas that they name, and fragment indexes.
 //!
 //! A part is stored under its writer's ballot, so a replaced writer cannot overwrite the parts of its successor.
 //!
@@ -10,6 +10,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, NodeId, Version},
     manifest::MisplacedReplica,
+    media::index::IndexPage,
 };
 
 use crate::meta::table_def::TableDef;
@@ -31,6 +32,16 @@ impl TableDef for Parts {
     const TAG: u8 = 0x21;
     type Id = PartId;
     type Value = PartBytes;
+}
+
+/// Pages of fragment indexes. They hold for all versions of an asset.
+pub(crate) struct IndexPages;
+
+impl TableDef for IndexPages {
+    const TAG: u8 = 0x25;
+    /// Asset, SHA-256 of the track, number.
+    type Id = (AssetId, Hash, u32);
+    type Value = IndexPage;
 }
 
 /// Whether a track can have this name: it is short and has only letters, digits, `-`, `_` and `.`.

@@ -1,14 +1,16 @@
 //! The command version of the cluster (`formats.md#command-versions`).
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::VideoId;
+use vs_core::{id::VideoId, limit::TRACKS_MAX};
 
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 4;
+pub const COMMAND_VERSION: u32 = 5;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
+/// Most tracks of an asset before version 5.
+pub(crate) const EARLIER_TRACKS_MAX: usize = 64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpgradeRecord {
@@ -25,6 +27,17 @@ impl Default for UpgradeRecord {
 }
 
 impl UpgradeRecord {
+    /// Whether the state takes fragment indexes, posters, sidecars, dates of files and missing durations.
+    #[must_use]
+    pub fn has_media_details(&self) -> bool {
+        self.version >= 5
+    }
+
+    #[must_use]
+    pub fn tracks_max(&self) -> usize {
+        if self.has_media_details() { TRACKS_MAX } else { EARLIER_TRACKS_MAX }
+    }
+
     /// Whether changes of videos update the indexes by age and file name.
     #[must_use]
     pub fn updates_age_index(&self) -> bool {

@@ -136,6 +136,9 @@ pub struct UploadRecord {
     pub redundancy: Redundancy,
     pub on_duplicate: OnDuplicate,
     pub phase: UploadPhase,
+    /// When the file was last modified, in wall time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_modified_ms: Option<u64>,
 }
 
 impl UploadRecord {
@@ -190,6 +193,7 @@ mod tests {
             redundancy: Redundancy::Replicate(2),
             on_duplicate: OnDuplicate::New,
             phase: phase[usize::from(id[0]) % phase.len()].clone(),
+            file_modified_ms: None,
         }
     }
 

@@ -44,6 +44,9 @@ pub struct VideoRecord {
     /// Index of the log entry that listed it; none before command version 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub listed_index: Option<u64>,
+    /// When the file was last modified, in wall time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_modified_ms: Option<u64>,
 }
 
 impl VideoRecord {
@@ -130,6 +133,15 @@ impl TableDef for ByFileName {
     const TAG: u8 = 0x14;
     type Id = (Hash, VideoId);
     type Value = ();
+}
+
+/// The video that the last upload was answered with, if the library had it already.
+pub(crate) struct UploadedAgain;
+
+impl TableDef for UploadedAgain {
+    const TAG: u8 = 0x15;
+    type Id = ();
+    type Value = VideoId;
 }
 
 /// Adds a video to the indexes of command version 4.
@@ -219,6 +231,7 @@ mod tests {
             revision: 1,
             views: asset,
             trashed: trashed.map(|at| TrashTime { at: ClusterTime(at), wall_ms: at }),
+            file_modified_ms: None,
         }
     }
 

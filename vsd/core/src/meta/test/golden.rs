@@ -32,6 +32,7 @@ fn entries() -> Vec<CommandEntry> {
         container: "mov".to_owned(),
         duration_us: 1,
         streams: vec![SourceStream { kind: "video".to_owned(), note: Some("kept".to_owned()), ..Default::default() }],
+        missing_us: None,
     };
     let client = ClientId(Uuid::from_u128(9));
     let title = || Some("Bunny".to_owned());
@@ -52,7 +53,13 @@ fn entries() -> Vec<CommandEntry> {
         Command::UploadReceived { upload, ballot, sha256: content_hash(1), bytes: ORIGINAL_BYTES },
         put(AssetId(1), ballot, &part(ORIGINAL_TRACK, 0, 1)),
         put(AssetId(1), ballot, &part(ORIGINAL_TRACK, 1, 1)),
-        Command::OriginalStored { upload, ballot, source, track: Box::new(track(ORIGINAL_TRACK, ballot, 2, 1)) },
+        Command::OriginalStored {
+            upload,
+            ballot,
+            source,
+            track: Box::new(track(ORIGINAL_TRACK, ballot, 2, 1)),
+            sidecars: Vec::new(),
+        },
         Command::LeaseRenew { upload, ballot },
         Command::UploadTakeOver { upload, node: NodeId(1) },
         put(AssetId(1), Ballot(2), &part("v0", 0, 1)),
@@ -177,8 +184,32 @@ fn node_goal_entries() -> Vec<CommandEntry> {
 
 /// What command version 4 added.
 fn rejoin_entries() -> Vec<CommandEntry> {
-    let rejoin = Command::NodeRejoin { key: Uuid::from_u128(8), spec: upgrade::new_spec(), previous: NodeId(1) };
+    let spec = NodeSpec { version: "0.1.0+commands.4".to_owned(), ..spec() };
+    let rejoin = Command::NodeRejoin { key: Uuid::from_u128(8), spec, previous: NodeId(1) };
     [Command::Upgrade { version: 4 }, rejoin].map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
+}
+
+/// What command version 5 added.
+fn media_entries() -> Vec<CommandEntry> {
+    let (upload, ballot, source) =
+        (upload_id(1), Ballot(1), SourceInfo { missing_us: Some(9), ..SourceInfo::default() });
+    let sidecars = vec![Track::new("poster", TrackKind::Poster, "png")];
+    let commands = [
+        Command::Upgrade { version: 5 },
+        Command::UploadBegin(Box::new(UploadBegin { file_modified_ms: Some(7), ..begin(1) })),
+        Command::OriginalStored {
+            upload,
+            ballot,
+            source: SourceInfo::default(),
+            track: Box::new(track(ORIGINAL_TRACK, ballot, 1, 1)),
+            sidecars,
+        },
+        upgrade::index_put(AssetId(1), content_hash(1)),
+        Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure: None },
+    ];
+    // earlier builds ignore the date, and so does this one until the upgrade
+    assert_eq!(commands.each_ref().map(Command::version), [5, 3, 5, 5, 5]);
+    commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
 fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
@@ -202,6 +233,8 @@ fn commands_of_all_releases_still_decode() {
     let version_4 = include_bytes!("../golden/commands-v6.bin");
     assert_eq!(unframed(version_4), rejoin_entries());
     assert!(version_4.ends_with(&codec::encode(&rejoin_entries()[1])), "it is what this build writes");
+
+    assert_eq!(unframed(include_bytes!("../golden/commands-v7.bin")), media_entries());
 }
 
 #[test]

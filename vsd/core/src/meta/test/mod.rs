@@ -169,6 +169,7 @@ pub(crate) fn begin(n: u8) -> UploadBegin {
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
         offered_sha256: None,
+        file_modified_ms: None,
     }
 }
 
@@ -340,7 +341,7 @@ pub(crate) fn rewritten(view: View<'_>, asset: &AssetRecord, scheme: Scheme) -> 
 
 pub(crate) fn original_stored(n: u8, ballot: Ballot, content: u8) -> Command {
     let track = Box::new(track(ORIGINAL_TRACK, ballot, 2, content));
-    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track }
+    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track, sidecars: Vec::new() }
 }
 
 pub(crate) fn commit(n: u8, tracks: Vec<Track>, ballot: Ballot) -> Command {

@@ -147,8 +147,13 @@ fn track_with_wrong_parity_is_rejected() {
         let track = track_of(ORIGINAL_TRACK, Ballot(1), parts, 1);
         let track = Track { parity_bytes: parity_bytes.unwrap_or(track.parity_bytes), ..track };
         let source = SourceInfo::default();
-        let stored =
-            Command::OriginalStored { upload: upload_id(1), ballot: Ballot(1), source, track: Box::new(track) };
+        let stored = Command::OriginalStored {
+            upload: upload_id(1),
+            ballot: Ballot(1),
+            source,
+            track: Box::new(track),
+            sidecars: Vec::new(),
+        };
         code(&meta.run(stored)).is_none()
     };
     assert!(accepted(Redundancy::Erasure, &good, None));

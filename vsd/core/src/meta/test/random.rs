@@ -210,7 +210,7 @@ fn track_written(view: View<'_>, asset: AssetId, name: &str, ballot: Ballot, par
 
 fn stored(view: View<'_>, n: u8, asset: AssetId, ballot: Ballot, content: u8) -> Command {
     let track = Box::new(track_written(view, asset, ORIGINAL_TRACK, ballot, 2, content));
-    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track }
+    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track, sidecars: Vec::new() }
 }
 
 fn layout_of(view: View<'_>, nodes: &[u64], behind: u64) -> Layout {

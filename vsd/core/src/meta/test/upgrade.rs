@@ -1,4 +1,6 @@
-//! Command version 4: when it is reached, the index by age, and rejoining.
+//! Command versions 4 and 5: when they are reached, the index by age, and rejoining.
+
+use vs_core::media::index::{FragmentRef, FragmentStart, IndexPage};
 
 use super::*;
 use crate::meta::{
@@ -7,7 +9,7 @@ use crate::meta::{
 };
 
 pub(crate) fn new_spec() -> NodeSpec {
-    NodeSpec { version: "0.1.0+commands.4".to_owned(), ..spec() }
+    NodeSpec { version: NodeSpec::own_version(), ..spec() }
 }
 
 fn upgrade_node(meta: &mut TestMeta, node: u64) {
@@ -54,6 +56,7 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
             trashed: None,
             views: 0,
             listed_index: None,
+            file_modified_ms: None,
         };
         videos::put(&mut txn, &video).expect("readable");
     }
@@ -77,6 +80,49 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
         listed.extend(meta.view().newest_videos(after, 1_000).expect("readable"));
     }
     assert!(listed.iter().map(|video| video.created_ms).eq((30..2_100).rev()));
+}
+
+pub(crate) fn index_put(asset: AssetId, track: Hash) -> Command {
+    let starts = [FragmentStart::Key, FragmentStart::RecoveryPoint, FragmentStart::Dependent];
+    let segments = vec![starts.map(|start| FragmentRef { offset: 1, time_us: 2, start }).into()];
+    Command::IndexPut { asset, pages: vec![IndexPage { track, no: 0, segments }] }
+}
+
+#[test]
+fn an_index_ends_with_its_asset() {
+    let mut meta = TestMeta::new();
+    let asset = meta.upload(1, 1);
+    let track = meta.asset(asset).tracks.pop().expect("it has tracks");
+    for (command, missing) in [
+        (Command::Mark, &[0][..]),
+        (index_put(asset, track.sha256), &[]),
+        (Command::VideoPurge { video: video_id(1) }, &[0]),
+        (index_put(asset, track.sha256), &[0]),
+    ] {
+        meta.run(command);
+        meta.run(Command::Housekeep { limit: 99 });
+        assert_eq!(meta.view().missing_index_pages(asset, &track).as_deref(), Ok(missing));
+    }
+}
+
+#[test]
+fn an_upload_changes_a_restored_video_only_after_the_upgrade() {
+    let mut meta = TestMeta::new();
+    meta.upload(1, 1);
+    upgrade_node(&mut meta, 1);
+    for (version, expected) in [(4, (begin(1).title, None)), (5, ("new".to_owned(), Some(7)))] {
+        meta.run(Command::Upgrade { version: version.into() });
+        meta.run(Command::VideoTrash { video: video_id(1) });
+        let again = UploadBegin {
+            title: "new".to_owned(),
+            file_modified_ms: Some(7),
+            offered_sha256: Some(content_hash(1)),
+            ..begin(version)
+        };
+        meta.run(Command::UploadBegin(Box::new(again)));
+        let video = meta.view().video(video_id(1)).expect("readable").expect("listed");
+        assert_eq!((video.trashed, (video.title, video.file_modified_ms)), (None, expected));
+    }
 }
 
 #[test]

@@ -1,0 +1,34 @@
+//! Finds boxes in MP4 data (ISO/IEC 14496-12). Invalid data has no boxes.
+
+/// Fields of a visual sample entry before its boxes.
+const VISUAL_ENTRY_BYTES: usize = 78;
+
+/// The boxes directly inside `parent`, with their contents. Stops at the first invalid one.
+pub fn boxes(parent: &[u8]) -> impl Iterator<Item = ([u8; 4], &[u8])> {
+    let mut rest = parent;
+    std::iter::from_fn(move || {
+        let (whole, behind) = rest.split_at_checked(u32_at(rest, 0)? as usize)?;
+        let (kind, body) = whole.get(4..)?.split_first_chunk()?;
+        rest = behind;
+        Some((*kind, body))
+    })
+}
+
+/// The content of the first box of a kind.
+#[must_use]
+pub fn find<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Option<&'a [u8]> {
+    boxes(parent).find(|(name, _)| name == kind).map(|(_, body)| body)
+}
+
+/// A box that describes the codec or the colours of a video track, such as `avcC`.
+#[must_use]
+pub fn find_in_visual_entry<'a>(trak: &'a [u8], kind: &[u8; 4]) -> Option<&'a [u8]> {
+    let stsd = [b"mdia", b"minf", b"stbl", b"stsd"].into_iter().try_fold(trak, find)?;
+    let (_, entry) = boxes(stsd.get(8..)?).next()?;
+    find(entry.get(VISUAL_ENTRY_BYTES..)?, kind)
+}
+
+#[must_use]
+pub fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
+    bytes.get(at..)?.first_chunk().copied().map(u32::from_be_bytes)
+}

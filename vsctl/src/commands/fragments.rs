@@ -1,0 +1,55 @@
+//! `vsctl show --fragments`: the fragment index of a track.
+
+use vs_client::{connect::Client, read::video::VideoManifest};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    media::index::PAGE_SEGMENTS,
+};
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    output::{
+        self,
+        schema::{Column, Schema, keys, row},
+    },
+};
+
+row! {
+    struct FragmentRow(fragment: v1::Fragment) {
+        segment: u32 = fragment.segment,
+        offset: u32 = fragment.offset,
+        time_us: u64 = fragment.time_us,
+        start: String = fragment.start,
+    }
+}
+
+static FRAGMENTS: Schema = Schema {
+    id: "time_us",
+    keys: keys::<FragmentRow>,
+    columns: &[
+        Column::number("segment", "SEGMENT"),
+        Column::number("offset", "OFFSET"),
+        Column::number("time_us", "TIME_US"),
+        Column::text("start", "START"),
+    ],
+};
+
+pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<Exit> {
+    FRAGMENTS.check(&app.style)?;
+    let video = app.resolve_video(video).await?;
+    let manifest =
+        VideoManifest::load_from(app.cluster(), &video, app.connection.stale.value, app.call_timeout()).await?;
+    let track = manifest.track(track).filter(|track| track.kind.is_audio_or_video()).ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
+            .hint(format!("list the tracks: `vsctl show {}`", manifest.id))
+    })?;
+    let mut rows = Vec::new();
+    for page in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
+        let request = v1::GetFragmentsRequest { asset: manifest.asset.0, track: track.name.clone(), page };
+        let get = |client: Client, request| async move { client.meta().get_fragments(request).await };
+        rows.extend(app.query("GetFragments", request, get).await?.fragments.into_iter().map(FragmentRow::new));
+    }
+    output::list(&app.style, &FRAGMENTS, &rows, None)?;
+    Ok(Exit::Ok)
+}

@@ -1,0 +1,148 @@
+//! Cuts what ffmpeg writes for one track into segments, and checks that they can be played.
+
+use std::ops::Range;
+
+use bytes::{Bytes, BytesMut};
+use vs_core::{manifest::TrackKind, media::boxes::find};
+
+use super::{
+    mp4::{Fragment, Mp4Piece, Splitter},
+    segment::{MediaSegment, SEGMENT_BYTES_MAX, Segmenter},
+    track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
+};
+
+/// A track may be longer than the uploaded file by this much, and by this factor.
+const TRACK_GROWTH_BYTES: u64 = 256 << 20;
+const TRACK_GROWTH_FACTOR: u64 = 4;
+
+/// A frame may stand as long as the whole file lasts, with a margin and a limit. A longer one has a damaged time.
+const STILL_MARGIN_US: u64 = 40_000_000;
+const STILL_US_MAX: u64 = 12 * 3_600_000_000;
+
+/// A longer fragment has a pause that ffmpeg would take for a jump of the clock.
+const GAP_US_MIN: u64 = 10_000_000;
+
+/// Why there is no track. The texts are for users.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum TrackError {
+    /// The stream cannot be used.
+    #[error("{0}")]
+    Unusable(String),
+    /// Another conversion mode may work.
+    #[error("{0}")]
+    Failed(String),
+    #[error("an edit list hides its first frames")]
+    HiddenStart,
+    #[error("its clock jumps by {} s", .0 / 1_000_000)]
+    ClockJump(u64),
+}
+
+fn failed(why: impl ToString) -> TrackError {
+    TrackError::Failed(why.to_string())
+}
+
+#[derive(Debug)]
+pub(crate) struct Cutter<'a> {
+    pub(crate) plan: &'a TrackPlan,
+    /// Known before the first segment. Subtitles and posters have none.
+    pub(crate) init: Bytes,
+    splitter: Splitter,
+    segmenter: Segmenter,
+    /// Subtitles or a poster, which are one segment.
+    whole: BytesMut,
+    bytes_left: u64,
+    still_us_max: u64,
+    /// The times of the last fragment with a long pause.
+    pub(crate) last_gap: Range<u64>,
+    /// For copied ADTS: whether frames began with a single channel, and with a pair.
+    first_elements: Option<[bool; 2]>,
+}
+
+impl<'a> Cutter<'a> {
+    pub(crate) fn new(plan: &'a TrackPlan, file_bytes: u64, media: &MediaPlan) -> Self {
+        let file_us = media.source.duration_us;
+        let is_adts = plan.codec == "aac" && plan.mode != ConversionMode::Transcode && media.is_container(ADTS);
+        let bytes_left = match plan.track.kind.is_audio_or_video() {
+            true => file_bytes.saturating_mul(TRACK_GROWTH_FACTOR).saturating_add(TRACK_GROWTH_BYTES),
+            false => SEGMENT_BYTES_MAX as u64,
+        };
+        let (init, splitter, segmenter, whole) = Default::default();
+        let still_us_max = if file_us == 0 { STILL_US_MAX } else { (file_us + STILL_MARGIN_US).min(STILL_US_MAX) };
+        Self {
+            plan,
+            init,
+            splitter,
+            segmenter,
+            whole,
+            bytes_left,
+            still_us_max,
+            last_gap: 0..0,
+            first_elements: is_adts.then_some([false; 2]),
+        }
+    }
+
+    /// Returns the segments that these bytes complete.
+    pub(crate) fn push(&mut self, bytes: &[u8]) -> Result<Vec<MediaSegment>, TrackError> {
+        let left = self.bytes_left.checked_sub(bytes.len() as u64);
+        self.bytes_left = left.ok_or_else(|| TrackError::Unusable("the track became far too large".to_owned()))?;
+        let mut segments = Vec::new();
+        if !self.plan.track.kind.is_audio_or_video() {
+            self.whole.extend_from_slice(bytes);
+            return Ok(segments);
+        }
+        for piece in self.splitter.push(bytes).map_err(failed)? {
+            match piece {
+                Mp4Piece::Init(init) if self.init.is_empty() => self.init = init,
+                Mp4Piece::Init(_) => return Err(failed("ffmpeg wrote a second MP4 header")),
+                Mp4Piece::Fragment(fragment) => {
+                    self.check(&fragment)?;
+                    segments.extend(self.segmenter.push(&fragment).map_err(failed)?);
+                }
+            }
+        }
+        Ok(segments)
+    }
+
+    /// Returns the last segment.
+    pub(crate) fn finish(&mut self) -> Result<MediaSegment, TrackError> {
+        if !self.whole.is_empty() {
+            return Ok(MediaSegment {
+                start_us: 0,
+                duration_us: 0,
+                bytes: self.whole.split().freeze(),
+                fragments: Vec::new(),
+            });
+        }
+        std::mem::take(&mut self.splitter).finish().map_err(failed)?;
+        self.segmenter.finish().ok_or_else(|| failed("ffmpeg wrote no frames"))
+    }
+
+    pub(crate) fn buffered_bytes(&self) -> usize {
+        self.splitter.buffered_bytes() + self.segmenter.buffered_bytes() + self.whole.len()
+    }
+
+    fn check(&mut self, fragment: &Fragment) -> Result<(), TrackError> {
+        if self.hides_frames(fragment) {
+            return Err(TrackError::HiddenStart);
+        }
+        if fragment.duration_us > self.still_us_max {
+            return Err(TrackError::ClockJump(fragment.duration_us));
+        }
+        if fragment.duration_us > GAP_US_MIN {
+            self.last_gap = fragment.start_us..fragment.start_us.saturating_add(fragment.duration_us);
+        }
+        // broadcasts change between stereo and 5.1, but MP4 has one header for all frames
+        if let (Some(seen), Some([first @ 0..0x40, ..])) = (&mut self.first_elements, find(&fragment.bytes, b"mdat")) {
+            seen[usize::from(first >> 5)] = true;
+        }
+        if self.first_elements == Some([true; 2]) { Err(failed("its number of channels changes")) } else { Ok(()) }
+    }
+
+    /// Players of fragmented files show frames that an edit list hides. So there may be none, except the one frame of
+    /// priming that every audio codec has.
+    fn hides_frames(&self, fragment: &Fragment) -> bool {
+        let allowed_us =
+            if self.plan.track.kind == TrackKind::Audio { fragment.frame_us } else { fragment.frame_us / 2 };
+        fragment.hidden_us > allowed_us + 1 && self.plan.mode != ConversionMode::Transcode
+    }
+}

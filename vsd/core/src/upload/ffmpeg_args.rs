@@ -1,0 +1,136 @@
+//! The command line of ffmpeg for one pass over a file, for ffmpeg 4.4 and later.
+
+use vs_core::{manifest::TrackKind, media::picture::deinterlace_filter};
+
+use super::track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan};
+
+/// The file descriptor of the first track. The others follow.
+pub const FIRST_OUTPUT_FD: i32 = 3;
+
+/// A keyframe every 2 s, where segments may be cut. The default time base would move frames to a constant rate.
+const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv420p -threads 2 -enc_time_base 1/90000 \
+    -sc_threshold 0 -force_key_frames expr:eq(n_forced,0)+gt(floor(t/2),floor(prev_forced_t/2))";
+/// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also keeps edit lists
+/// correct.
+const MUXER: &str = "-strict experimental -movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
+    -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
+
+/// Major and minor version of libavformat, which builds from git have too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct FfmpegVersion(u32, u32);
+
+impl FfmpegVersion {
+    const RELEASE_5_1: Self = Self(59, 27);
+    const RELEASE_6_1: Self = Self(60, 16);
+
+    /// Reads the output of `ffmpeg -version`. An unknown one counts as recent.
+    #[must_use]
+    pub fn parse(output: &str) -> Self {
+        let parse_line = |line: &str| {
+            let mut numbers = line.strip_prefix("libavformat")?.split('.').map(|number| number.trim().parse().ok());
+            Some(Self(numbers.next()??, numbers.next()??))
+        };
+        output.lines().find_map(parse_line).unwrap_or(Self::RELEASE_6_1)
+    }
+
+    /// Whether the exit status 255 means a signal. Since 6.1 it may be an error too, which leaves a message.
+    #[must_use]
+    pub fn is_255_a_signal(self, messages: &str) -> bool {
+        self < Self::RELEASE_6_1 || messages.is_empty()
+    }
+}
+
+/// The arguments from the input on that write each of `tracks` to a pipe of its own.
+#[must_use]
+pub fn pass_args(input: &str, media: &MediaPlan, tracks: &[TrackPlan], version: FfmpegVersion) -> Vec<String> {
+    // a copy needs the times that AVI and DVDs leave out; a decoder knows them better
+
+    let flags: &[&str] = if tracks.iter().any(TrackPlan::decodes_video) { &[] } else { &["-fflags", "+genpts"] };
+    let gaps: &[&str] = if media.keeps_gaps { &["-dts_delta_threshold", "3600"] } else { &[] };
+    let mut outputs = String::new();
+    for (fd, plan) in (FIRST_OUTPUT_FD..).zip(tracks) {
+        let codec = codec_args(media, plan, version);
+        let muxer = match plan.track.kind {
+            TrackKind::Subtitle => "-f webvtt",
+            TrackKind::Poster => "-frames:v 1 -f image2pipe",
+            _ => MUXER,
+        };
+        outputs += &format!("-map 0:{} -map_metadata -1 -map_chapters -1 {codec} {muxer} pipe:{fd} ", plan.stream);
+    }
+    if media.is_container(DISCONTINUOUS) {
+        // every pass reads the same streams, and so has the same clock
+        let others = media.tracks.iter().filter(|plan| tracks.iter().all(|written| written.stream != plan.stream));
+        outputs.extend(others.map(|plan| format!("-map 0:{} -c copy -f null /dev/null ", plan.stream)));
+    }
+    flags
+        .iter()
+        .chain(gaps)
+        .copied()
+        .chain(["-i", input])
+        .chain(outputs.split_whitespace())
+        .map(str::to_owned)
+        .collect()
+}
+
+fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> String {
+    let track = &plan.track;
+    let copy = match track.codec.as_str() {
+        "hevc" => "-c copy -tag:v hvc1",
+        "aac" if media.is_container(ADTS) => "-c copy -bsf:a aac_adtstoasc",
+        _ => "-c copy",
+    };
+    match (plan.mode, track.kind) {
+        (ConversionMode::Copy, _) => copy.to_owned(),
+        (ConversionMode::CopyTrimmed, _) => format!("{copy} -copypriorss 0"),
+        (_, TrackKind::Video) => {
+            let timing = if version < FfmpegVersion::RELEASE_5_1 { "-vsync" } else { "-fps_mode" };
+            let deinterlace = deinterlace_filter(track.width, track.height);
+            let colours = plan.hdr.map_or(String::new(), |hdr| {
+                let tags = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
+                format!(",{},scale=out_color_matrix=bt709:out_range=tv {tags}", hdr.tone_map_filter())
+            });
+            format!("{VIDEO_ENCODER} {timing} passthrough -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}")
+        }
+        (_, TrackKind::Audio) => {
+            let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };
+            format!("-c:a aac -b:a {}k {rate}", 96.max(64 * track.channels.min(8)))
+        }
+        (_, TrackKind::Poster) => "-c:v mjpeg -q:v 2 -pix_fmt yuvj420p".to_owned(),
+        (_, TrackKind::Subtitle | TrackKind::Original) => "-c:s webvtt".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::upload::track_plan::plan_media;
+
+    #[test]
+    fn each_release_gets_the_options_that_it_knows() {
+        let probe =
+            br#"{"streams":[{"codec_type":"video","codec_name":"vp8","width":64,"height":64,"pix_fmt":"yuv420p"}]}"#;
+        let media = plan_media(probe).expect("playable");
+        for (release, library, timing, fails_with_255) in [
+            ("4.4.2", "58. 76", "-vsync", false),
+            ("5.0.3", "59. 16", "-vsync", false),
+            ("5.1.9", "59. 27", "-fps_mode", false),
+            ("6.0", "60.  3", "-fps_mode", false),
+            ("n6.1.2", "60. 16", "-fps_mode", true),
+            ("7.1.1", "61.  7", "-fps_mode", true),
+            ("8.0", "62.  3", "-fps_mode", true),
+            ("N-121000-g1a2b3c", "62.  6", "-fps_mode", true),
+        ] {
+            let version = FfmpegVersion::parse(&format!(
+                "ffmpeg version {release}\nlibavformat    {library}.100 / {library}.100\n"
+            ));
+            let args = pass_args("file:a b", &media, &media.tracks, version);
+            assert_eq!(args[..2], ["-i", "file:a b"]);
+            assert!(args.windows(2).any(|pair| pair == [timing, "passthrough"]), "{release}: {args:?}");
+            assert_eq!(
+                ["", "Conversion failed"].map(|text| version.is_255_a_signal(text)),
+                [true, !fails_with_255],
+                "{release}"
+            );
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Stores fragment indexes: of a new upload, and in the background of videos that have none.
+
+use std::{collections::VecDeque, time::Duration};
+
+use vs_core::{
+    error::Failure,
+    id::AssetId,
+    manifest::{ManifestHead, Track},
+    media::index::{FragmentRef, IndexPage, PAGE_SEGMENTS},
+};
+
+use super::{
+    mp4::{Mp4Piece, Splitter},
+    pass::MadeTrack,
+    segment::index_fragment,
+    stored_part::StoredPart,
+};
+use crate::{
+    cluster::io::{MetaState, NodeHost, Unavailable},
+    meta::{
+        command::Command,
+        table::{AssetState, SettingName},
+    },
+};
+
+/// A command ends with the page that reaches this many fragments, of about 20 bytes each.
+const COMMAND_FRAGMENTS: usize = 8_192;
+/// Assets that are looked at between two pauses.
+const SCAN_ASSETS: u32 = 100;
+const SCAN_PAUSE: Duration = Duration::from_millis(50);
+const IDLE_PAUSE: Duration = Duration::from_secs(3);
+/// When an asset that is unfinished or unreadable is looked at again.
+const RETRY_DELAY: Duration = Duration::from_secs(600);
+/// Indexing reads at this part of `repair.rate`.
+const RATE_DIVISOR: u32 = 4;
+
+/// The commands that store the indexes of these tracks.
+pub(crate) fn index_commands(asset: AssetId, tracks: &[MadeTrack]) -> Vec<Command> {
+    let (mut commands, mut pages, mut fragments) = (Vec::new(), Vec::new(), 0);
+    for made in tracks.iter().filter(|made| made.track.kind.is_audio_or_video()) {
+        for (no, segments) in (0..).zip(made.index.chunks(PAGE_SEGMENTS as usize)) {
+            if fragments >= COMMAND_FRAGMENTS {
+                commands.push(Command::IndexPut { asset, pages: std::mem::take(&mut pages) });
+                fragments = 0;
+            }
+            fragments += segments.iter().map(Vec::len).sum::<usize>();
+            pages.push(IndexPage { track: made.track.sha256, no, segments: segments.to_vec() });
+        }
+    }
+    commands.push(Command::IndexPut { asset, pages });
+    commands
+}
+
+/// While this node leads, adds the pages that videos lack. Each page is committed, so a successor repeats at most one.
+pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &Failure) + Send) {
+    let (mut after, mut retries) = (None, VecDeque::new());
+    loop {
+        let mut assets = next_assets(node, after).unwrap_or_default();
+        node.sleep(if assets.is_empty() { IDLE_PAUSE } else { SCAN_PAUSE }).await;
+        after = assets.last().copied().or(after);
+        while let Some((_, asset)) = retries.pop_front_if(|(due, _)| *due <= node.now()) {
+            assets.push(asset);
+        }
+        for asset in assets {
+            let indexed = index_asset(node, asset).await;
+            if !indexed.inspect_err(|Unavailable(failure)| on_failure(asset, failure)).unwrap_or(false) {
+                retries.push_back((node.now() + RETRY_DELAY, asset));
+            }
+        }
+    }
+}
+
+fn next_assets(node: &impl NodeHost, after: Option<AssetId>) -> Option<Vec<AssetId>> {
+    node.leader_term()?;
+    let state = node.local_state();
+    state.view().upgrade().ok().filter(|upgrade| upgrade.has_media_details())?;
+    Some(state.view().assets(after, SCAN_ASSETS).ok()?.iter().map(|asset| asset.id).collect())
+}
+
+/// Returns whether nothing is left to do for the asset.
+async fn index_asset(node: &impl NodeHost, asset: AssetId) -> Result<bool, Unavailable> {
+    let record = node.local_state().view().asset(asset)?;
+    let Some(record) = record.filter(|record| record.state != AssetState::Dead) else { return Ok(true) };
+    let head = node.local_state().view().head(asset)?;
+    let Some(head) = head.filter(|_| record.is_finished() && !record.damaged) else { return Ok(false) };
+    for track in &head.tracks {
+        let missing = node.local_state().view().missing_index_pages(asset, track)?;
+        for no in missing {
+            if node.leader_term().is_none() {
+                return Ok(false);
+            }
+            let pages = vec![read_page(node, &head, track, no).await?];
+            node.propose(Command::IndexPut { asset, pages }).await?;
+        }
+    }
+    Ok(true)
+}
+
+/// Reads whole chunks, since only those can be verified.
+async fn read_page(
+    node: &impl NodeHost,
+    head: &ManifestHead,
+    track: &Track,
+    no: u32,
+) -> Result<IndexPage, Unavailable> {
+    let (wanted, mut segments) = (no * PAGE_SEGMENTS..(no + 1) * PAGE_SEGMENTS, Vec::new());
+    let bytes_per_s = node.local_state().view().setting(SettingName::RepairRate)?;
+    for (at, named) in track.parts.iter().enumerate() {
+        if named.first_segment >= wanted.end || named.first_segment + named.segments <= wanted.start {
+            continue;
+        }
+        let mut stored = StoredPart::load(node, head, track, at).await?;
+        for (number, segment) in (named.first_segment..).zip(stored.part.segments.clone()) {
+            if !wanted.contains(&number) {
+                continue;
+            }
+            let mut bytes = track.init.clone();
+            for chunk in &segment.chunks {
+                bytes.extend_from_slice(&stored.read(node, head, chunk).await.map_err(Unavailable)?);
+            }
+            segments.push(index_segment(bytes));
+            node.sleep(Duration::from_micros(segment.bytes() * 1_000_000 / bytes_per_s.max(1)) * RATE_DIVISOR).await;
+        }
+    }
+    Ok(IndexPage { track: track.sha256, no, segments })
+}
+
+/// The fragments of a segment that follows its init segment.
+fn index_segment(bytes: Vec<u8>) -> Vec<FragmentRef> {
+    let (mut index, mut offset) = (Vec::new(), 0);
+    // the upload has parsed the same bytes
+    for piece in Splitter::default().push(&bytes).unwrap_or_default() {
+        if let Mp4Piece::Fragment(fragment) = piece {
+            index_fragment(&mut index, offset, &fragment);
+            offset += fragment.bytes.len();
+        }
+    }
+    index
+}

@@ -1,0 +1,181 @@
+//! One run of ffmpeg: reads the file once, and stores several tracks that share its clock.
+//!
+//! Invariants:
+//! - The output of a failed track is read and dropped, so the others go on.
+//! - A track gets its last segment only after ffmpeg has ended well.
+
+use std::sync::{
+    OnceLock,
+    atomic::{AtomicU64, Ordering::Relaxed},
+};
+
+use bytes::Bytes;
+use futures::{
+    SinkExt, StreamExt, TryFutureExt, TryStreamExt,
+    channel::mpsc::{self, Sender},
+    future::{AbortHandle, abortable, try_join},
+    stream::{self, FuturesUnordered},
+};
+use vs_core::{
+    error::Failure,
+    manifest::{Track, TrackKind},
+    media::index::FragmentRef,
+};
+
+use super::{
+    cutter::{Cutter, TrackError},
+    host::{ProcessError, Program, UploadEvent, UploadHost, unless_cancelled},
+    segment::MediaSegment,
+    track_plan::{MediaPlan, TrackPlan},
+    writer::{ChunkedSegment, TrackWriter},
+};
+
+/// Most memory for the incomplete segments of all tracks. One track alone never needs as much.
+const BUFFERED_BYTES_MAX: usize = 128 << 20;
+
+#[derive(Debug)]
+pub(crate) struct MadeTrack {
+    pub(crate) stream: usize,
+    pub(crate) track: Track,
+    /// The fragments of each segment.
+    pub(crate) index: Vec<Vec<FragmentRef>>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct PassOutcome {
+    pub(crate) made: Vec<MadeTrack>,
+    pub(crate) failed: Vec<(TrackPlan, TrackError)>,
+    pub(crate) had_read_errors: bool,
+}
+
+/// Why a pass has made no track at all.
+#[derive(Debug)]
+pub(crate) enum PassError {
+    Process(ProcessError),
+    /// Storing failed, or processing stops.
+    Interrupted(Failure),
+}
+
+/// The way of one track from its pipe to its writer.
+struct Output<'a, W: UploadHost> {
+    writer: &'a TrackWriter<'a, W>,
+    cutter: Result<Cutter<'a>, TrackError>,
+    init: &'a OnceLock<Bytes>,
+    segments: Sender<ChunkedSegment<W::MemoryPermit>>,
+    writing: AbortHandle,
+    index: Vec<Vec<FragmentRef>>,
+}
+
+pub(crate) async fn run_pass<W: UploadHost>(
+    writer: &TrackWriter<'_, W>,
+    media: &MediaPlan,
+    tracks: &[TrackPlan],
+    file_bytes: u64,
+) -> Result<PassOutcome, PassError> {
+    let host = writer.host;
+    let (inits, reached_ms) = (vec![OnceLock::new(); tracks.len()], &AtomicU64::new(0));
+    let (mut outputs, writes) = (Vec::new(), FuturesUnordered::new());
+    for (at, (plan, init)) in tracks.iter().zip(&inits).enumerate() {
+        let (segments, mut received) = mpsc::channel(0);
+        let (write, writing) = abortable(async move {
+            // the init segment is known by then
+            let first = received.next().await;
+            let track =
+                Track { init: init.get().map(|init: &Bytes| init.to_vec()).unwrap_or_default(), ..plan.track.clone() };
+            let report = |until_us: u64, _| {
+                reached_ms.fetch_max(until_us / 1_000, Relaxed);
+                host.on_event(UploadEvent::Progress(reached_ms.load(Relaxed)));
+            };
+            Ok((at, writer.write(track, stream::iter(first).chain(received), report).await?))
+        });
+        writes.push(write);
+        outputs.push(Output {
+            writer,
+            cutter: Ok(Cutter::new(plan, file_bytes, media)),
+            init,
+            segments,
+            writing,
+            index: Vec::new(),
+        });
+    }
+    let started = unless_cancelled(host, host.start_process(media, tracks)).await;
+    let mut program = started.flatten().map_err(PassError::Interrupted)?;
+    let reading = read_outputs(&mut program, &mut outputs, media.keeps_gaps && tracks.len() == media.tracks.len())
+        .map_err(PassError::Process);
+    let writing = writes.flat_map(stream::iter).try_collect::<Vec<_>>().map_err(PassError::Interrupted);
+    let ended = unless_cancelled(host, try_join(reading, writing)).await;
+    program.kill().await;
+    let (had_read_errors, written) = ended.map_err(PassError::Interrupted)??;
+    let made = |(at, track): (usize, Track)| MadeTrack {
+        stream: tracks[at].stream,
+        track,
+        index: std::mem::take(&mut outputs[at].index),
+    };
+    let made = written.into_iter().map(made).collect();
+    let failed = tracks.iter().zip(outputs).filter_map(|(plan, output)| Some((plan.clone(), output.cutter.err()?)));
+    Ok(PassOutcome { made, failed: failed.collect(), had_read_errors })
+}
+
+/// Returns whether ffmpeg reported errors.
+async fn read_outputs<W: UploadHost>(
+    program: &mut W::MediaProcess,
+    outputs: &mut [Output<'_, W>],
+    stops_at_jump: bool,
+) -> Result<bool, ProcessError> {
+    while let Some((at, bytes)) = program.read().await? {
+        outputs[at].cut(|cutter| cutter.push(&bytes)).await;
+        if stops_at_jump && has_clock_jump(outputs) {
+            return Err(ProcessError::Failed("its clock jumps".to_owned()));
+        }
+        if outputs.iter().all(|output| output.cutter.is_err()) {
+            return Ok(false);
+        }
+        if outputs.iter().flat_map(|output| &output.cutter).map(Cutter::buffered_bytes).sum::<usize>()
+            > BUFFERED_BYTES_MAX
+        {
+            return Err(ProcessError::Failed("its segments need too much memory".to_owned()));
+        }
+    }
+    let had_read_errors = program.wait().await?;
+    for output in outputs {
+        output.cut(|cutter| Ok(vec![cutter.finish()?])).await;
+        output.segments.close_channel();
+    }
+    Ok(had_read_errors)
+}
+
+/// Whether picture and sound pause together, as where two recordings were joined.
+fn has_clock_jump<W: UploadHost>(outputs: &[Output<'_, W>]) -> bool {
+    let first_of =
+        |kind| outputs.iter().flat_map(|output| &output.cutter).find(|cutter| cutter.plan.track.kind == kind);
+    let gaps =
+        [TrackKind::Video, TrackKind::Audio].into_iter().filter_map(first_of).map(|cutter| cutter.last_gap.clone());
+    gaps.reduce(|a, b| a.start.max(b.start)..a.end.min(b.end)).is_some_and(|common| !common.is_empty())
+        || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
+}
+
+impl<W: UploadHost> Output<'_, W> {
+    /// Passes on the segments of a step, or gives the track up.
+    async fn cut(&mut self, step: impl FnOnce(&mut Cutter<'_>) -> Result<Vec<MediaSegment>, TrackError>) {
+        let Ok(cutter) = &mut self.cutter else { return };
+        match step(cutter) {
+            Ok(segments) => {
+                for MediaSegment { start_us, duration_us, bytes, fragments } in segments {
+                    self.init.get_or_init(|| cutter.init.clone());
+                    self.index.push(fragments);
+                    let memory = Some(self.writer.host.reserve_memory(bytes.len()).await);
+                    // if the writer failed, it reports that itself
+                    drop(
+                        self.segments
+                            .feed(ChunkedSegment { start_us, duration_us, chunks: self.writer.chunks(bytes), memory })
+                            .await,
+                    );
+                }
+            }
+            Err(error) => {
+                self.writing.abort();
+                self.cutter = Err(error);
+            }
+        }
+    }
+}
