@@ -83,6 +83,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "compact" -d 'Reclaim di
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "settings" -d 'Show and change cluster-wide settings'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "lab" -d 'Test the cluster\'s guarantees by injecting faults under load'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "bench" -d 'Measure the cluster against its targets'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "config" -d 'Show and change vsctl\'s own configuration'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "context" -d 'Name clusters and choose between them'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "completions" -d 'Print a completion script for your shell'
@@ -129,7 +130,7 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the files in folders'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the videos in folders'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l no-resume -d 'Start over instead of resuming an earlier upload'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l continue-on-error -d 'Go on with other files when one fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l stale -d 'Allow stale reads from the answering node'
@@ -145,7 +146,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s q -l quiet -d 'Pr
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l limit -d 'List at most this many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -180,7 +181,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s q -l quiet -d 'Print 
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l limit -d 'List at most this many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -213,6 +214,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l no-input -d 'Never 
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l fragments -d 'List the fragments of this track instead' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l timeout -d 'Give up after this long, as in 30s' -r
@@ -594,7 +596,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -627,6 +629,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l fragments -d 'List the fragments of this track instead' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
@@ -958,7 +961,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l asset -d 'List only chunks of this asset' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -1786,7 +1789,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -f -a "recommend" -d 'List videos whose redundancy differs from the target'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -f -a "efficiency" -d 'Compare what the schemes cost, on paper and in this library'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l limit -d 'List at most this many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -3259,6 +3262,139 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -f -a "run" -d 'Measure all targets, in about two minutes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -f -a "ls" -d 'List the targets, and how each is measured'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -f -a "compare" -d 'Compare two reports'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l report -d 'Also write the results as JSON' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l junit -d 'Also write them as JUnit XML' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l players -d 'Players at the same time' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l seconds -d 'How long they play' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l tolerance -d 'A change of up to this many percent counts as none' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from help" -f -a "run" -d 'Measure all targets, in about two minutes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the targets, and how each is measured'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from help" -f -a "compare" -d 'Compare two reports'
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -l timeout -d 'Give up after this long, as in 30s' -r
@@ -3798,42 +3934,43 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l no-input -d 'Nev
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "upload" -d 'Upload videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "lab" -d 'Test the cluster\'s guarantees by injecting faults under load'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Test the cluster\'s guarantees by injecting faults under load'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "edit" -d 'Change a video\'s title, description or tags'
@@ -3902,6 +4039,9 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from settings" -f -a "reset" -d 'Reset a setting to its default'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "run" -d 'Measure all targets, in about two minutes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "ls" -d 'List the targets, and how each is measured'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "compare" -d 'Compare two reports'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from config" -f -a "view" -d 'Show the value of every setting'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from config" -f -a "get" -d 'Print the value of one setting'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from config" -f -a "set" -d 'Set a default, or a value of one context'

@@ -13,6 +13,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "vsd/core/src",
         &[
             "testing",
+            "catalog",
             "repair",
             "upload",
             "maintenance",

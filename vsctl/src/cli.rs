@@ -14,7 +14,7 @@ use crate::{
     },
     help::{HELP_COLUMNS, options_page},
     output,
-    testing::lab,
+    testing::{bench, lab},
 };
 
 const AFTER_HELP: &str = "\
@@ -91,6 +91,8 @@ pub(crate) enum Commands {
     #[command(subcommand)]
     Lab(lab::LabCommand),
     #[command(subcommand)]
+    Bench(bench::BenchCommand),
+    #[command(subcommand)]
     Config(config::ConfigCommand),
     #[command(subcommand)]
     Context(context::ContextCommand),
@@ -110,7 +112,7 @@ impl Commands {
     pub(crate) fn is_long_running(&self) -> bool {
         match self {
             Self::Upload(_) | Self::Download(_) | Self::Session(session::SessionCommand::Resume(_)) => true,
-            Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) => true,
+            Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
             Self::Cluster(cluster::ClusterCommand::Watch(_)) | Self::Job(job::JobCommand::Watch(_)) => true,
@@ -152,6 +154,7 @@ impl Commands {
             Self::Compact(command) => maintenance::compact(command, app).await,
             Self::Job(command) => job::run(command, app).await,
             Self::Settings(command) => settings::run(command, app).await,
+            Self::Bench(command) => bench::run(command, app).await,
             Self::Lab(command) => lab::run(command, app).await,
             Self::Config(command) => config::run(command, app),
             Self::Context(command) => context::run(command, app).await,

@@ -13,7 +13,7 @@ const GROUPS: &[(&str, &[&str])] = &[
 ];
 /// Commands that the overview only names.
 const MORE: &[&str] =
-    &["video", "chunk", "layout", "compact", "lab", "config", "completions", "man", "version", "help"];
+    &["video", "chunk", "layout", "compact", "bench", "lab", "config", "completions", "man", "version", "help"];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view", "stream"], "vsplay ID"),

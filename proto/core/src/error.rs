@@ -42,6 +42,8 @@ codes! {
     MediaRejected = "0102", Failed, false;
     /// A local file could not be read or written.
     LocalFile = "0103", Failed, false;
+    /// A benchmark missed a target, or got worse.
+    TargetMissed = "0104", Failed, false;
     /// The request is invalid.
     Invalid = "0201", Usage, false;
     /// The configuration is wrong.

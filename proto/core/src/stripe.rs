@@ -28,8 +28,8 @@ use crate::{
     limit::{CHUNK_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
 };
 
-/// Bytes of each member that are combined at a time, so that they stay in the first-level cache.
-const BLOCK_BYTES: usize = 4 << 10;
+/// Bytes of each member that are combined at a time: so few that the processor prefetches all members side by side.
+const BLOCK_BYTES: usize = 1 << 10;
 
 // With this variable the C code may need a processor that cannot be checked at run time.
 const _: () = assert!(
@@ -222,7 +222,7 @@ fn combine(inputs: &[&[u8]], combinations: &[LinearCombination], lengths: &[usiz
                         Term::Input(at) => block_of(inputs[*at], from, to),
                         Term::Result(at) => block_of(&before[*at], from, to),
                     };
-                    sum(&terms.iter().map(term).collect::<Vec<_>>(), block);
+                    sum(&[0, 1, 2].map(|nth| terms.get(nth).map_or(&[][..], term)), block);
                 }
                 LinearCombination::Products(factors) => {
                     let mut terms = inputs.iter().map(|input| block_of(input, from, to)).zip(factors);

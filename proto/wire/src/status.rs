@@ -18,7 +18,7 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         | ErrorCode::Config
         | ErrorCode::Ambiguous
         | ErrorCode::NotConfirmed => Grpc::InvalidArgument,
-        ErrorCode::LocalFile | ErrorCode::DataDir => Grpc::FailedPrecondition,
+        ErrorCode::LocalFile | ErrorCode::TargetMissed | ErrorCode::DataDir => Grpc::FailedPrecondition,
         ErrorCode::Denied => Grpc::PermissionDenied,
         ErrorCode::NotFound => Grpc::NotFound,
         ErrorCode::Conflict | ErrorCode::WrongOffset | ErrorCode::OtherCluster => Grpc::FailedPrecondition,

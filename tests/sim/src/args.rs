@@ -50,6 +50,9 @@ pub struct Args {
     /// Shrink a failing case before reporting it.
     #[arg(long)]
     shrink: bool,
+    /// Run the seed on this many machines, to see how the cluster grows.
+    #[arg(long, requires = "seed", value_parser = clap::value_parser!(u16).range(3..=1_000))]
+    machines: Option<u16>,
     /// Print every event.
     #[arg(long, requires = "seed")]
     trace: bool,
@@ -123,7 +126,8 @@ fn mutants(name: &str) -> Result<Vec<Mutant>, String> {
 }
 
 fn one(args: &Args, seed: u64, mutant: Option<Mutant>) -> bool {
-    let case = Case { mutant, ..Case::new(seed) };
+    let mut case = Case { mutant, ..Case::new(seed) };
+    case.shape.machines = args.machines.map_or(case.shape.machines, usize::from);
     let mut keep = Keep::all(&case);
     keep.faults = args.faults.clone().unwrap_or(keep.faults);
     keep.acts = args.acts.clone().unwrap_or(keep.acts);

@@ -100,7 +100,7 @@ static TAGS: Schema = Schema {
 async fn list_tags(app: &App) -> anyhow::Result<Exit> {
     TAGS.check(&app.style)?;
     let mut counts = BTreeMap::new();
-    for tag in ls::all_videos(app).await?.iter().flat_map(|video| &video.tags) {
+    for tag in ls::all_videos(&Default::default(), app).await?.iter().flat_map(|video| &video.tags) {
         *counts.entry(tag_text(&tag.key, &tag.value)).or_default() += 1;
     }
     let rows: Vec<_> = counts.into_iter().map(|(tag, videos)| TagRow::new(tag, videos)).collect();

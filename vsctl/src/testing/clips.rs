@@ -39,7 +39,8 @@ impl TestVideos {
         let path = match file {
             Some(path) => path,
             None => {
-                make(&made)?;
+                make(Command::new("ffmpeg").args(FFMPEG_ARGS.split_whitespace()).arg(&made))
+                    .map_err(|failure| failure.hint("install ffmpeg; a lab also takes `--video FILE.mp4`"))?;
                 &made
             }
         };
@@ -62,6 +63,20 @@ impl TestVideos {
         Ok(clips)
     }
 
+    /// Writes the video repeated to this length, with a random comment.
+    pub(crate) fn repeated(&mut self, seconds: u32) -> Result<PathBuf, Failure> {
+        let (once, path) = (self.next()?, self.folder.join("repeated.mp4"));
+        let output = format!("-c copy -t {seconds} -metadata comment={}", Uuid::new_v4());
+        make(
+            Command::new("ffmpeg")
+                .args(["-v", "error", "-y", "-stream_loop", "-1", "-i"])
+                .arg(once)
+                .args(output.split(' '))
+                .arg(&path),
+        )?;
+        Ok(path)
+    }
+
     /// Writes a copy with a random box at its end, which players skip.
     pub(crate) fn next(&mut self) -> Result<PathBuf, Failure> {
         let path = self.folder.join(format!("lab-{}.mp4", self.made));
@@ -81,14 +96,9 @@ impl Drop for TestVideos {
     }
 }
 
-fn make(path: &Path) -> Result<(), Failure> {
-    let failed = |why: String| {
-        let failure = Failure::new(ErrorCode::LocalFile, "cannot make a test video with ffmpeg").because(why);
-        failure.hint("use one of your own: `vsctl lab chaos --video FILE.mp4`")
-    };
-    let mut command = Command::new("ffmpeg");
-    command.args(FFMPEG_ARGS.split_whitespace()).arg(path).stdin(Stdio::null());
-    let made = command.output().map_err(|error| failed(format!("ffmpeg: {error}")))?;
+fn make(command: &mut Command) -> Result<(), Failure> {
+    let failed = |why: String| Failure::new(ErrorCode::LocalFile, "cannot make a test video with ffmpeg").because(why);
+    let made = command.stdin(Stdio::null()).output().map_err(|error| failed(format!("ffmpeg: {error}")))?;
     if made.status.success() {
         return Ok(());
     }

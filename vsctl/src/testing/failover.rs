@@ -116,6 +116,14 @@ pub(crate) async fn run(args: FailoverArgs, app: &App) -> anyhow::Result<Exit> {
     exit_for_verdicts(&[verdict], "see the state of the nodes: `vsctl cluster status`")
 }
 
+/// Kills the leader once. Returns when both writes and reads had resumed.
+pub(super) async fn failover_time(cluster: &Cluster) -> Result<Duration, Failure> {
+    let _lock = cluster.lock()?;
+    let Failover { write, read, .. } = fail_over(cluster, LeaderFault::Kill).await?;
+    cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
+    Ok(write.max(read))
+}
+
 /// Waits for a healthy cluster, takes its leader down, and measures until other nodes answer.
 async fn fail_over(cluster: &Cluster, fault: LeaderFault) -> Result<Failover, Failure> {
     cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;

@@ -1,5 +1,5 @@
 //! `vsctl lab`: injects faults into a `vsd dev` cluster under load, and checks the guarantees of
-//! `man/guide/guarantees.md`.
+//! `man/guide/guarantees.md`. `vsctl bench` measures any cluster.
 //!
 //! `schedule`, `oracle` and `verdict` decide and do no I/O; the other modules act.
 //!
@@ -9,6 +9,7 @@
 //! - Only acknowledged writes are required to exist. After a timeout both outcomes are right.
 //! - Faults end by themselves, even if this process dies.
 
+pub(crate) mod bench;
 pub(crate) mod chaos;
 pub(crate) mod clips;
 pub(crate) mod cluster;

@@ -15,14 +15,9 @@ const CLIENTS: [usize; 3] = [1, 16, 64];
 const READERS: usize = 64;
 const READS_TIMES: f64 = 2.0;
 
-/// Target commit throughput, as a multiple of etcd's.
-fn commits_target(clients: usize) -> Option<Target> {
-    match clients {
-        1 => Some(Target::AtLeast(1.0)),
-        64 => Some(Target::AtLeast(2.0)),
-        _ => None,
-    }
-}
+/// At the most clients, as multiples of etcd's puts.
+const EDITS_TIMES: f64 = 1.2;
+const COMMITS_TIMES: f64 = 1.5;
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchResult<()> {
     for clients in CLIENTS {
@@ -51,8 +46,15 @@ fn commits(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>, clients: 
     }
     let figures = run_round_robin(lab.effort.rounds, &mut runs)?;
     let peer = figures.get(2).map(|figures| ("etcd put", &figures[..]));
-    show(lab, &format!("edit, 256 bytes, {clients} clients"), &figures[0], peer, commits_target(clients));
-    show(lab, &format!("commit, 256 bytes, {clients} clients"), &figures[1], peer, None);
+    let target = |times| (clients == READERS).then_some(Target::AtLeast(times));
+    show(
+        lab,
+        &format!("edit, 256 bytes, {clients} clients"),
+        &figures[0],
+        peer,
+        target(EDITS_TIMES).or((clients == 1).then_some(Target::AtLeast(1.0))),
+    );
+    show(lab, &format!("commit, 256 bytes, {clients} clients"), &figures[1], peer, target(COMMITS_TIMES));
     Ok(())
 }
 

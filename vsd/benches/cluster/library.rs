@@ -23,7 +23,7 @@ use crate::{
     common::{
         BenchResult,
         server::{Server, resident_mb},
-        table::{Row, Samples, print_line},
+        table::{Row, Samples, Target, print_line},
     },
     load::{connect, value},
     videos::VideoLibrary,
@@ -39,6 +39,8 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 const SNAPSHOT_TRIES: usize = 3;
 /// Pages listed in a round.
 const PAGES: usize = 10;
+const ANSWER_MS_MAX: f64 = 20.0;
+const RESIDENT_MB_MAX: f64 = 300.0;
 /// Edits between two snapshots.
 const EDITS: usize = 10;
 
@@ -49,9 +51,9 @@ struct LargeLibrary<'a> {
     video: VideoId,
 }
 
-pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let dir = lab.root.join("library");
-    let video = fill(lab, &dir)?;
+pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()> {
+    let dir = lab.root.join(format!("library-{videos}"));
+    let video = fill(lab, &dir, videos)?;
     let server = Server::vsd(&dir, &[])?;
     let mut large = LargeLibrary { runtime: lab.runtime, server, video };
     large.start_ms()?;
@@ -59,9 +61,17 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     restarts(lab, &mut large)?;
     let after_start = Samples::from_iter([resident_mb(large.server.pid())?]);
     pages(lab, &large)?;
+    answers(lab, &large)?;
     let after_lists = Samples::from_iter([resident_mb(large.server.pid())?]);
     report_own(lab, "resident after a restart", "MB", &after_start);
-    report_own(lab, "resident after all of it was listed", "MB", &after_lists);
+    let target = Some(Target::OursAtMost(RESIDENT_MB_MAX));
+    lab.table.row(&Row {
+        what: "resident after lists and searches",
+        unit: "MB",
+        ours: &after_lists,
+        peer: None,
+        target,
+    });
     Ok(())
 }
 
@@ -70,14 +80,14 @@ fn report_own(lab: &mut BenchContext<'_>, what: &str, unit: &str, ours: &Samples
 }
 
 /// Makes the library in `dir`.
-fn fill(lab: &BenchContext<'_>, dir: &Path) -> BenchResult<VideoId> {
+fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<VideoId> {
     let mut server = Server::vsd(dir, &["--bootstrap", "--set", FILL_SNAPSHOT_ENTRIES])?;
     server.start()?;
     server.await_ready()?;
     let began = Instant::now();
     let videos = lab.runtime.block_on(async {
         let mut library = VideoLibrary::new(cluster_id(&server).await?, NodeId(1), server.addr);
-        library.fill(lab.effort.videos).await
+        library.fill(count).await
     })?;
     let took_s = began.elapsed().as_secs_f64();
     print_line(&format!("a library of {} videos on one node, made in {took_s:.0} s", videos.len()));
@@ -161,11 +171,52 @@ fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()
         call(REQUEST_TIMEOUT, admin.status(v1::StatusRequest::default())).await?;
         BenchResult::Ok(began.elapsed().as_secs_f64() * 1e3)
     })?;
-    report_own(lab, "status", "ms", &Samples::from_iter([status_ms]));
+    report_own(lab, "the first status, which builds the catalog", "ms", &Samples::from_iter([status_ms]));
     Ok(())
 }
 
-/// Lists a page as `vsctl ls` does. Returns the next token and the latency.
+/// What a person waits for, each time after some edits.
+fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()> {
+    let channel = large.runtime.block_on(connect(large.server.addr))?;
+    let list = |words: &str, statuses| {
+        Some(v1::ListVideosRequest {
+            words: words.split_whitespace().map(str::to_owned).collect(),
+            statuses,
+            newest_first: true,
+            ..Default::default()
+        })
+    };
+    for (what, request) in [
+        ("the newest 100 videos", list("", vec![])),
+        ("a search that finds many", list("video 7", vec![])),
+        ("a search that finds none", list("video nowhere", vec![])),
+        ("an empty trash", list("", vec![v1::VideoStatus::Trashed.into()])),
+        ("status", None),
+    ] {
+        let mut ours = Samples::default();
+        for _ in 0..lab.effort.rounds * PAGES {
+            large.edit()?;
+            let began = Instant::now();
+            match request.clone() {
+                Some(request) => drop(large.runtime.block_on(MetaClient::new(channel.clone()).list_videos(request))?),
+                None => drop(
+                    large.runtime.block_on(AdminClient::new(channel.clone()).status(v1::StatusRequest::default()))?,
+                ),
+            }
+            ours.push(began.elapsed().as_secs_f64() * 1e3);
+        }
+        lab.table.row(&Row {
+            what,
+            unit: "ms",
+            ours: &ours,
+            peer: None,
+            target: Some(Target::OursAtMost(ANSWER_MS_MAX)),
+        });
+    }
+    Ok(())
+}
+
+/// Lists a page of the greatest length. Returns the next token and the latency.
 async fn page(meta: &mut MetaClient<tonic::transport::Channel>, page_token: String) -> BenchResult<(String, f64)> {
     let request = v1::ListVideosRequest { limit: PAGE_ITEMS_MAX, page_token, ..v1::ListVideosRequest::default() };
     let began = Instant::now();

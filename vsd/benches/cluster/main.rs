@@ -9,9 +9,9 @@
 //!
 //! An etcd put makes one 256-byte entry durable on a quorum. It is compared with:
 //! - `edit`: `Meta.EditVideo` of a 256-byte description, one video per client. This is the smallest public write with a
-//!   value, so the targets apply to it. It also does a linearizable read before and after the commit.
+//!   value. It answers with the whole video.
 //! - `commit`: the same command forwarded to the leader. This is one entry and no read, exactly like a put. The
-//!   difference to `edit` is the cost of the reads.
+//!   difference to `edit` is the cost of that answer.
 //!
 //! Linearizable reads compare `GetVideo` with a range of one 256-byte key; the `GetVideo` response is about four times
 //! larger. Neither side uses client sessions, since etcd does not deduplicate puts.
@@ -87,7 +87,9 @@ fn measure(options: &Options) -> BenchResult<()> {
         compare_with_etcd(&mut lab, options)?;
     }
     if options.wants("library") {
-        library::measure(&mut lab)?;
+        for videos in [effort.videos / 10, effort.videos] {
+            library::measure(&mut lab, videos)?;
+        }
     }
     lab.table.close(options.json.as_deref())
 }

@@ -16,7 +16,7 @@ use crate::{
     BenchContext, CHUNK_BYTES,
     common::{
         BenchResult,
-        table::{Row, Samples, Target},
+        table::{Row, Samples, Target, timed},
     },
 };
 
@@ -35,6 +35,18 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             let unit = "% deviation of mean";
             lab.table.row(&Row { what: &what, unit, ours: &ours, peer: None, target: Some(TARGET) });
         }
+    }
+    for nodes in [10, 100, 1_000] {
+        let before = placement::compute_layout(Epoch(1), None, (1..nodes).map(equal).collect());
+        let next = || placement::compute_layout(Epoch(2), Some(&before), (1..=nodes).map(equal).collect());
+        let ours: Samples = (0..lab.effort.repairs).map(|_| timed(next).1.as_secs_f64() * 1e3).collect();
+        lab.table.row(&Row {
+            what: &format!("layout for node {nodes}"),
+            unit: "ms",
+            ours: &ours,
+            peer: None,
+            target: None,
+        });
     }
     Ok(())
 }

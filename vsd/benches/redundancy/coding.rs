@@ -26,7 +26,7 @@ use crate::{
 
 /// Stripes that are coded in turn: 10 MiB each, with all members.
 const PLACES: [(usize, &str); 2] = [(1, "in cache"), (12, "in memory")];
-const TARGET: Target = Target::AtLeast(0.6);
+const TARGET: Target = Target::AtLeast(1.0);
 /// The lost members. Data costs more to rebuild than parity.
 const LOST: [usize; STRIPE_PARITY] = [0, 1];
 

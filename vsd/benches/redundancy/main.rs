@@ -10,6 +10,7 @@ mod common;
 mod balance;
 mod coding;
 mod isal;
+mod media;
 mod moves;
 mod nodes;
 mod reader;
@@ -84,11 +85,12 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 6] = [
+const PARTS: [(&str, Part); 7] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
     ("upload", upload::measure),
+    ("media", media::measure),
     ("repair", repair::measure),
     ("moves", moves::measure),
 ];

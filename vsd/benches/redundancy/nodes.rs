@@ -44,6 +44,10 @@ pub(crate) struct StoredBytes {
 }
 
 impl BenchCluster {
+    pub(crate) fn resident_mb(&self) -> BenchResult<f64> {
+        self.servers.iter().map(|node| crate::common::server::resident_mb(node.pid())).sum()
+    }
+
     /// Starts a cluster in the named folder, and waits until its nodes vote and store.
     pub(crate) fn start(lab: &BenchContext<'_>, name: &str, count: usize) -> BenchResult<Self> {
         let root = lab.root.join(name);

@@ -48,6 +48,14 @@ impl Tools {
         Ok(serde_json::from_slice(&output_of("vsctl", output)?)?)
     }
 
+    /// Waits until no upload is in flight.
+    pub(crate) fn await_uploads(&self) -> BenchResult<()> {
+        while self.vsctl(&["session", "ls"])?["items"][0].is_object() {
+            std::thread::sleep(std::time::Duration::from_millis(100));
+        }
+        Ok(())
+    }
+
     /// Uploads a video as new content and waits until it is playable. Returns its id.
     pub(crate) fn upload(&self, video: &Path, redundancy: &str) -> BenchResult<String> {
         make_different(video)?;
@@ -95,12 +103,15 @@ impl Tools {
 }
 
 /// Appends a box that players skip, so that the upload is not deduplicated.
-fn make_different(video: &Path) -> BenchResult<()> {
-    Ok(OpenOptions::new().append(true).open(video)?.write_all(b"\0\0\0\x08free")?)
+pub(crate) fn make_different(video: &Path) -> BenchResult<()> {
+    let mut file = OpenOptions::new().append(true).open(video)?;
+    file.write_all(b"\0\0\0\x08free")?;
+    // or its upload would wait to see whether it grows
+    Ok(file.set_modified(std::time::UNIX_EPOCH)?)
 }
 
 /// The output of a program that succeeded.
-fn output_of(name: &str, output: std::process::Output) -> BenchResult<Vec<u8>> {
+pub(crate) fn output_of(name: &str, output: std::process::Output) -> BenchResult<Vec<u8>> {
     match output.status.success() {
         true => Ok(output.stdout),
         false => {

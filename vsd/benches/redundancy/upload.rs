@@ -22,7 +22,7 @@ const NODES: usize = 3;
 pub(crate) const LARGE_MBIT_S: u32 = 20;
 /// The most bytes that a node writes per sync.
 const SYNC_BYTES: usize = 16 << 20;
-const TARGET: Target = Target::AtLeast(0.6);
+const TARGET: Target = Target::AtLeast(0.7);
 
 /// Upload results other than throughput.
 #[derive(Default)]

@@ -2,6 +2,7 @@
 
 use std::{
     cell::Cell,
+    hint::black_box,
     path::Path,
     sync::{
         Arc,
@@ -21,7 +22,7 @@ use crate::{
     common::{
         BenchResult,
         disk::{random_bytes, write_baseline},
-        table::{Row, Table, Target, mb_per_s, run_alternating},
+        table::{Row, Table, Target, mb_per_s, run_alternating, timed},
     },
 };
 
@@ -48,6 +49,15 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             compare(table, &runtime, root, effort, (&what, Target::AtLeast(0.9)), load, None)?;
         }
     }
+    let (bytes, threads) = (random_bytes(0, CHUNK_BYTES), std::thread::available_parallelism()?.get());
+    let hash = || {
+        (0..effort.chunks).for_each(|_| {
+            black_box(Hash::of(black_box(&bytes)));
+        })
+    };
+    let round = || std::thread::scope(|scope| (0..threads).for_each(|_| drop(scope.spawn(hash))));
+    let ours = (0..effort.rounds).map(|_| mb_per_s(threads * effort.chunks * CHUNK_BYTES, timed(round).1)).collect();
+    table.row(&Row { what: "SHA-256 alone, on all cores", unit: "MB/s", ours: &ours, peer: None, target: None });
     let chunks = effort.chunks * CHUNK_BYTES / SMALL_BYTES / 2;
     let load = Load { chunk_bytes: SMALL_BYTES, chunks, in_flight: 64, hashed: false };
     let what = ("PUT 64 KiB, 64 in flight", Target::AtLeast(0.7));

@@ -26,7 +26,7 @@ use vsd_core::{
     repair::{
         ChunkReport, MisplacedReplicas,
         plan::{GroupHealth, GroupPlacement},
-        scheme_policy::{self, DesiredScheme, RedundancyPolicy},
+        scheme_policy::{self, DesiredScheme, RedundancyPolicy, SchemeFacts, SchemeReason},
     },
 };
 
@@ -42,7 +42,7 @@ use crate::{
 const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Damaged videos that `vsctl status` names.
-const DAMAGED_TITLES_MAX: usize = 5;
+pub(super) const DAMAGED_TITLES_MAX: usize = 5;
 /// What to do about a damaged video, in the order of what costs least.
 pub(super) const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing disks and take removed nodes back \
     with `vsd rejoin`; only then upload the same file again";
@@ -204,6 +204,28 @@ pub(crate) struct PolicyContext {
     up: usize,
 }
 
+impl PolicyContext {
+    pub(super) fn desired(&self, asset: SchemeFacts, views: u64) -> DesiredScheme {
+        scheme_policy::desired_scheme(asset, views, self.now, &self.policy, self.room)
+    }
+
+    /// The same with the views read, if they matter.
+    fn desired_in(&self, view: &View<'_>, asset: &AssetRecord) -> Result<DesiredScheme, Failure> {
+        Ok(match self.desired(asset.into(), 0) {
+            DesiredScheme { reason: SchemeReason::Views(_), .. } => {
+                self.desired(asset.into(), scheme_policy::total_views(*view, asset.id).map_err(internal_error)?)
+            }
+            desired => desired,
+        })
+    }
+
+    /// Whether an asset waits for more nodes to be erasure-coded.
+    pub(super) fn defers(&self, desired: &DesiredScheme, scheme: Scheme) -> bool {
+        let becomes_coded = desired.scheme.is_erasure_coded() && !scheme.is_erasure_coded();
+        desired.deferred.is_some() || (becomes_coded && self.up < desired.scheme.width())
+    }
+}
+
 impl Services {
     pub(crate) fn policy_context(&self, view: &View<'_>) -> Result<PolicyContext, Failure> {
         let layout = self.meta.layouts().current(view).map_err(internal_error)?;
@@ -218,16 +240,6 @@ impl Services {
         })
     }
 
-    /// The desired scheme of an asset, and its views.
-    fn desired_scheme(
-        view: &View<'_>,
-        asset: &AssetRecord,
-        context: &PolicyContext,
-    ) -> Result<(DesiredScheme, u64), Failure> {
-        let views = scheme_policy::total_views(*view, asset.id).map_err(internal_error)?;
-        Ok((scheme_policy::desired_scheme(asset, views, context.now, &context.policy, context.room), views))
-    }
-
     /// Why an asset cannot have its desired scheme yet; empty when it can.
     pub(crate) fn deferral_reason(
         view: &View<'_>,
@@ -237,7 +249,7 @@ impl Services {
         if context.up >= Scheme::ERASURE_CODED.width() {
             return Ok(String::new());
         }
-        let desired = Self::desired_scheme(view, asset, context)?.0;
+        let desired = context.desired_in(view, asset)?;
         Ok(deferral_text(&desired, asset, context))
     }
 
@@ -247,7 +259,7 @@ impl Services {
         asset: &AssetRecord,
         context: &PolicyContext,
     ) -> Result<String, Failure> {
-        let desired = Self::desired_scheme(view, asset, context)?.0.scheme;
+        let desired = context.desired_in(view, asset)?.scheme;
         if desired == asset.scheme {
             return Ok(String::new());
         }
@@ -266,7 +278,8 @@ impl Services {
         asset: &AssetRecord,
         context: &PolicyContext,
     ) -> Result<v1::RedundancyInfo, Failure> {
-        let (desired, views) = Self::desired_scheme(view, asset, context)?;
+        let views = scheme_policy::total_views(*view, asset.id).map_err(internal_error)?;
+        let desired = context.desired(asset.into(), views);
         let room = self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
         let physical = asset.physical_bytes(room);
         let is_as_desired = desired.scheme == asset.scheme;
@@ -362,28 +375,24 @@ pub(crate) struct RedundancyIssues {
     pub(crate) deferred: u64,
     /// With misplaced or missing replicas.
     pub(crate) misplaced: u64,
-    /// Titles of damaged videos.
-    pub(crate) damaged: Vec<String>,
+    pub(crate) damaged: usize,
+    /// Of the first few damaged videos.
+    pub(crate) damaged_titles: Vec<String>,
 }
 
 impl RedundancyIssues {
-    pub(crate) fn add(&mut self, asset: &AssetRecord, is_deferred: bool) {
-        self.deferred += u64::from(is_deferred);
-        self.misplaced += u64::from(asset.has_misplaced_replicas());
-    }
-
     /// A line for each reason.
     pub(crate) fn add_warnings(&self, context: &PolicyContext, notes: &mut Vec<String>) {
         let videos = |count: u64| counted(count, "video");
-        if !self.damaged.is_empty() {
+        if self.damaged > 0 {
             let mut titles: Vec<_> =
-                self.damaged.iter().take(DAMAGED_TITLES_MAX).map(|title| format!("\"{title}\"")).collect();
-            if self.damaged.len() > DAMAGED_TITLES_MAX {
+                self.damaged_titles.iter().take(DAMAGED_TITLES_MAX).map(|title| format!("\"{title}\"")).collect();
+            if self.damaged > DAMAGED_TITLES_MAX {
                 titles.push("more in `vsctl ls --filter status=damaged`".to_owned());
             }
             notes.push(format!(
                 "{} with chunks that cannot be rebuilt: {}",
-                counted(self.damaged.len(), "video"),
+                counted(self.damaged, "video"),
                 titles.join(", ")
             ));
             notes.push(DAMAGE_ADVICE.to_owned());
@@ -399,12 +408,7 @@ impl RedundancyIssues {
 
 /// Why an asset is not erasure-coded yet, if it should be.
 fn deferral_text(desired: &DesiredScheme, asset: &AssetRecord, context: &PolicyContext) -> String {
-    let becomes_coded = desired.scheme.is_erasure_coded() && !asset.scheme.is_erasure_coded();
-    match desired.deferred {
-        Some(_) => too_few(context.up),
-        None if becomes_coded && context.up < desired.scheme.width() => too_few(context.up),
-        None => String::new(),
-    }
+    if context.defers(desired, asset.scheme) { too_few(context.up) } else { String::new() }
 }
 
 fn too_few(up: usize) -> String {

@@ -10,7 +10,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::meta::{
     VideoMatch, View,
-    table::{AssetRecord, VideoRecord},
+    table::{AssetRecord, IngestStatus, VideoRecord},
 };
 
 use super::views::ViewCounter;
@@ -46,6 +46,16 @@ impl Services {
                 Ok((stale.state, Some(stale.age_ms)))
             }
         }
+    }
+}
+
+/// The status of a video that is not in the trash.
+pub(crate) fn video_status(status: &IngestStatus) -> v1::VideoStatus {
+    match status {
+        IngestStatus::Uploading => v1::VideoStatus::Uploading,
+        IngestStatus::Processing => v1::VideoStatus::Processing,
+        IngestStatus::Ready => v1::VideoStatus::Ready,
+        IngestStatus::Failed { .. } => v1::VideoStatus::Failed,
     }
 }
 

@@ -1,21 +1,22 @@
 //! The report behind `vsctl status`.
 
-use std::{collections::HashSet, time::Duration};
+use std::time::Duration;
 
-use vs_core::{
-    error::Failure,
-    id::{NodeId, UploadId},
-    limit::PAGE_ITEMS_MAX,
-    unit::human_duration,
-};
+use vs_core::{error::Failure, id::NodeId, limit::PAGE_ITEMS_MAX, unit::human_duration};
 use vs_wire::v1::{self, VideoStatus};
-use vsd_core::meta::{
-    View,
-    table::{COMMAND_VERSION, DirState, NodeRecord, SettingName},
+use vsd_core::{
+    catalog::Catalog,
+    meta::{
+        View,
+        table::{COMMAND_VERSION, DirState, NodeRecord, SettingName},
+    },
 };
 
-use super::{redundancy::RedundancyIssues, services::Services};
-use crate::{meta::cluster_view::node_info, rpc::internal_error};
+use super::{
+    redundancy::{DAMAGED_TITLES_MAX, RedundancyIssues},
+    services::{Services, video_status},
+};
+use crate::{meta::cluster_view::node_info, rpc::internal_error, upload::sessions::to_wall_ms};
 
 /// Replicas of a frequently watched video.
 const REPLICAS: usize = 3;
@@ -34,7 +35,8 @@ impl Services {
     }
 
     pub(crate) async fn build_status(&self, consistency: v1::Consistency) -> Result<v1::StatusResponse, Failure> {
-        let (state, age_ms) = self.state(consistency).await?;
+        let (_, age_ms) = self.state(consistency).await?;
+        let (state, catalog) = self.meta.catalog().await?;
         let view = state.view();
         let cluster = self.meta.cluster_state();
         let mut answer = v1::StatusResponse {
@@ -45,13 +47,14 @@ impl Services {
                 .unwrap_or_default(),
             nodes: self.node_infos(&view)?,
             cluster: Some(cluster),
-            open_sessions: open_sessions(&view)?,
+            open_sessions: u32::try_from(catalog.open_uploads()).unwrap_or(u32::MAX),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             started_at_ms: self.started_ms,
             age_ms,
             ..v1::StatusResponse::default()
         };
-        self.count_videos(&view, &mut answer)?;
+        self.count_videos(&view, &catalog, &mut answer)?;
+        drop(catalog);
         self.add_warnings(&view, &mut answer)?;
         self.add_repair_warnings(&mut answer).await;
         Ok(answer)
@@ -67,39 +70,52 @@ impl Services {
         }
     }
 
-    fn count_videos(&self, view: &View<'_>, answer: &mut v1::StatusResponse) -> Result<(), Failure> {
-        let mut after = None;
-        let (mut seen, mut outside_trash) = (HashSet::new(), HashSet::new());
+    fn count_videos(&self, view: &View<'_>, catalog: &Catalog, answer: &mut v1::StatusResponse) -> Result<(), Failure> {
         let reclaim_delay_ms = view.setting(SettingName::DropDelay).map_err(internal_error)?;
         let space = answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
         let (policy, mut issues) = (self.policy_context(view)?, RedundancyIssues::default());
-        loop {
-            let page = view.videos(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
-            let Some(last) = page.last() else {
-                issues.add_warnings(&policy, &mut answer.notes);
-                return Ok(());
-            };
-            after = Some(last.id);
-            for record in &page {
-                let (video, asset) = self.describe(view, record, &policy)?;
-                *answer.videos_by_status.entry(video.status_name().to_owned()).or_default() += 1;
-                space.trash_until_ms = space.trash_until_ms.max(video.purge_at_ms);
-                // videos that share an asset share its bytes
-                if seen.insert(video.asset) {
-                    answer.logical_bytes += video.logical_bytes;
-                    answer.physical_bytes += video.physical_bytes;
-                    space.uploaded_bytes += asset.bytes;
-                    space.original_bytes += if asset.options.keep_original { asset.bytes } else { 0 };
-                    space.trash_bytes += video.physical_bytes;
-                    issues
-                        .add(&asset, !video.note.is_empty() && video.status() == VideoStatus::Ready && !video.damaged);
-                }
-                if record.trashed.is_none() {
-                    space.trash_bytes -= if outside_trash.insert(video.asset) { video.physical_bytes } else { 0 };
-                    issues.damaged.extend(video.damaged.then_some(video.title));
+        let mut counts = std::collections::BTreeMap::new();
+        for (id, asset, usage) in catalog.assets() {
+            let status = video_status(&asset.status);
+            let is_ready = status == VideoStatus::Ready;
+            for (status, count) in
+                [((status, is_ready && asset.is_damaged), usage.listed), ((VideoStatus::Trashed, false), usage.trashed)]
+            {
+                if count > 0 {
+                    *counts.entry(status).or_default() += u64::from(count);
                 }
             }
+            answer.logical_bytes += asset.logical_bytes;
+            answer.physical_bytes += asset.physical_bytes;
+            space.uploaded_bytes += asset.uploaded_bytes;
+            space.original_bytes += if asset.has_original { asset.uploaded_bytes } else { 0 };
+            issues.misplaced += u64::from(asset.is_misplaced);
+            if usage.listed == 0 {
+                space.trash_bytes += asset.physical_bytes;
+            } else if asset.is_damaged {
+                if issues.damaged < DAMAGED_TITLES_MAX {
+                    let videos = view.videos_of(id, PAGE_ITEMS_MAX).map_err(internal_error)?;
+                    issues
+                        .damaged_titles
+                        .extend(videos.into_iter().filter(|video| video.trashed.is_none()).map(|video| video.title));
+                }
+                issues.damaged += usage.listed as usize;
+            } else if is_ready {
+                issues.deferred +=
+                    u64::from(policy.defers(&policy.desired(asset.facts, usage.views), asset.facts.scheme));
+            }
         }
+        for ((status, is_damaged), count) in counts {
+            answer
+                .videos_by_status
+                .insert(if is_damaged { v1::Video::DAMAGED } else { status.name() }.to_owned(), count);
+        }
+        if let Some(at) = catalog.last_trashed_at() {
+            space.trash_until_ms =
+                to_wall_ms(view, at.plus_ms(view.setting(SettingName::TrashKeep).map_err(internal_error)?))?;
+        }
+        issues.add_warnings(&policy, &mut answer.notes);
+        Ok(())
     }
 
     fn add_warnings(&self, view: &View<'_>, answer: &mut v1::StatusResponse) -> Result<(), Failure> {
@@ -145,16 +161,5 @@ impl Services {
             answer.notes.push("only 1 node votes: add a third node to survive a failure".to_owned());
         }
         Ok(())
-    }
-}
-
-fn open_sessions(view: &View<'_>) -> Result<u32, Failure> {
-    let mut after: Option<UploadId> = None;
-    let mut open = 0;
-    loop {
-        let page = view.uploads(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
-        let Some(last) = page.last() else { return Ok(open) };
-        after = Some(last.id);
-        open += u32::try_from(page.iter().filter(|record| !record.is_over()).count()).unwrap_or(0);
     }
 }

@@ -24,7 +24,7 @@ use vsd_core::meta::{
 
 use super::{
     redundancy::{DAMAGE_ADVICE, PolicyContext},
-    services::{Services, asset_of, find_video},
+    services::{Services, asset_of, find_video, video_status},
 };
 use crate::{
     meta::{CommandOrigin, StateRead},
@@ -81,8 +81,24 @@ impl Services {
         let limit = check_limit(request.limit)?;
         let statuses: BTreeSet<_> = request.statuses().collect();
         let (state, age_ms) = self.state(request.consistency()).await?;
+        let mut cursor = Cursor::new(&state.view(), &request)?;
+        let is_listed =
+            |status| if statuses.is_empty() { status != VideoStatus::Trashed } else { statuses.contains(&status) };
+        // one more than is listed tells whether there is another page
+        let (state, mut found) = match cursor {
+            Cursor::ByAge(after) if !request.words.is_empty() || !statuses.is_empty() => {
+                let (state, catalog) = self.meta.catalog().await?;
+                let found = catalog.search(&request.words, after).filter(|(_, video)| match video.trashed_at {
+                    Some(_) => is_listed(VideoStatus::Trashed),
+                    None => catalog.asset(video.asset).is_some_and(|asset| is_listed(video_status(&asset.status))),
+                });
+                let records = found.take(limit + 1).filter_map(|(id, _)| state.view().video(id).transpose());
+                let records = records.collect::<Result<Vec<_>, _>>().map_err(internal_error)?;
+                (state, Some(records))
+            }
+            _ => (state, None),
+        };
         let view = state.view();
-        let mut cursor = Cursor::new(&view, &request)?;
         let policy = self.policy_context(&view)?;
         let mut answer = v1::ListVideosResponse {
             age_ms,
@@ -92,18 +108,17 @@ impl Services {
         };
         let mut bytes = 0;
         loop {
-            // one more than is listed tells whether there is another page
-            let page = cursor.read(&view, u32::try_from(limit + 1).unwrap_or(PAGE_ITEMS_MAX))?;
+            let page = match &mut found {
+                Some(found) => std::mem::take(found),
+                None => cursor.read(&view, u32::try_from(limit + 1).unwrap_or(PAGE_ITEMS_MAX))?,
+            };
             if page.is_empty() {
                 return Ok(answer);
             }
             for record in &page {
                 let before = cursor.advance(record);
                 let (video, _) = self.describe(&view, record, &policy)?;
-                let status = video.status();
-                let is_listed =
-                    if statuses.is_empty() { status != VideoStatus::Trashed } else { statuses.contains(&status) };
-                if !is_listed {
+                if !is_listed(video.status()) {
                     continue;
                 }
                 bytes += video.encoded_len();
@@ -147,14 +162,12 @@ impl Services {
         policy: &PolicyContext,
     ) -> Result<(v1::Video, AssetRecord), Failure> {
         let asset = asset_of(view, record)?;
-        let (mut status, note) = match &asset.status {
-            IngestStatus::Uploading => (VideoStatus::Uploading, String::new()),
-            IngestStatus::Processing => (VideoStatus::Processing, String::new()),
-            IngestStatus::Ready if asset.damaged => {
-                (VideoStatus::Ready, format!("chunks are missing: {DAMAGE_ADVICE}"))
-            }
-            IngestStatus::Ready => (VideoStatus::Ready, Self::deferral_reason(view, &asset, policy)?),
-            IngestStatus::Failed { reason } => (VideoStatus::Failed, reason.clone()),
+        let mut status = video_status(&asset.status);
+        let note = match &asset.status {
+            IngestStatus::Uploading | IngestStatus::Processing => String::new(),
+            IngestStatus::Ready if asset.damaged => format!("chunks are missing: {DAMAGE_ADVICE}"),
+            IngestStatus::Ready => Self::deferral_reason(view, &asset, policy)?,
+            IngestStatus::Failed { reason } => reason.clone(),
         };
         let mut purge_at_ms = 0;
         if let Some(trashed) = &record.trashed {
@@ -213,7 +226,16 @@ impl Services {
             tags_set: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect::<BTreeMap<_, _>>(),
             tags_unset: request.unset_tags.into_iter().collect(),
         };
-        self.change(origin, &request.video, edit, request.dry_run).await
+        // a whole id needs no lookup, and the log checks the rest
+        let known = request
+            .video
+            .parse()
+            .ok()
+            .filter(|id| self.meta.local().view().video(*id).is_ok_and(|video| video.is_some()));
+        match known.filter(|_| !request.dry_run) {
+            Some(id) => self.changed_video(self.meta.propose_for(origin, edit(id)).await?, None).await,
+            None => self.change(origin, &request.video, edit, request.dry_run).await,
+        }
     }
 
     /// Proposes a change of one video and answers with the video after it, or before it when it is gone.
@@ -236,14 +258,24 @@ impl Services {
                 (self.meta.propose_for(origin, command(record.id)).await?, Some(before))
             }
         };
+        self.changed_video(response, before).await
+    }
+
+    async fn changed_video(&self, response: table::Response, before: Option<v1::Video>) -> Result<v1::Video, Failure> {
         let (video, revision) = match (response.into_result()?, before) {
             (table::Response::Video { video, revision, .. }, _) => (video, revision),
             // it is gone
             (_, before) => return Ok(before.unwrap_or_default()),
         };
-        let (state, _) = self.state(v1::Consistency::Linearizable).await?;
+        let mut state = self.meta.local();
+        let mut record = state.view().video(video).map_err(internal_error)?;
+        // the leader has applied it; a follower may not have
+        if record.as_ref().is_none_or(|record| record.revision < revision) {
+            state = self.meta.read().await?;
+            record = state.view().video(video).map_err(internal_error)?;
+        }
         let view = state.view();
-        match view.video(video).map_err(internal_error)? {
+        match record {
             // others may have changed it since
             Some(record) => Ok(v1::Video { revision, ..self.describe_changed(&view, &record)? }),
             None => Ok(v1::Video { id: video.to_string(), revision, ..v1::Video::default() }),
@@ -283,7 +315,7 @@ impl Services {
 
     async fn part(&self, request: &v1::GetPartRequest) -> Result<Vec<u8>, Failure> {
         // Parts are immutable and the caller checks their hash, so any state that has one will do.
-        let part = Self::part_in(&self.meta.stale().state, request)?;
+        let part = Self::part_in(&self.meta.local(), request)?;
         let part = match part {
             Some(part) => Some(part),
             None => Self::part_in(&self.meta.read().await?, request)?,

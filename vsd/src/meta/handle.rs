@@ -2,13 +2,14 @@
 
 use std::{
     fmt::Write,
+    ops::Deref,
     sync::{Arc, Mutex, PoisonError},
 };
 
 use futures::future::BoxFuture;
 use tokio::{
     runtime::{Handle, Runtime},
-    sync::watch,
+    sync::{OwnedMutexGuard, watch},
 };
 use tokio_util::sync::CancellationToken;
 use vs_core::{
@@ -18,6 +19,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::{
+    catalog::Catalog,
     cluster::{self, FullNodeReport},
     layout::next_layout,
     meta::{
@@ -57,6 +59,7 @@ pub(crate) struct StaleRead {
 pub(crate) struct Meta {
     pub(crate) inner: Arc<MetaNode>,
     threads: Arc<RaftRuntime>,
+    catalog: Arc<tokio::sync::Mutex<Option<Catalog>>>,
 }
 
 /// The threads of Raft; they end with the last clone.
@@ -100,7 +103,7 @@ impl Meta {
         match opened.unwrap_or_else(|error| Err(OpenError::Bootstrap(error.to_string()))) {
             Ok(inner) => {
                 let threads = RaftRuntime { runtime: Mutex::new(Some(runtime)), handle, stop: inner.stop.clone() };
-                Ok(Self { inner, threads: Arc::new(threads) })
+                Ok(Self { inner, threads: Arc::new(threads), catalog: Arc::default() })
             }
             Err(error) => {
                 runtime.shutdown_background();
@@ -156,6 +159,31 @@ impl Meta {
         let age = self.inner.leadership.state_age(applied).unwrap_or_else(|| self.inner.state.since_last_entry());
         let age_ms = as_millis(age);
         StaleRead { state: self.inner.state.read(), age_ms }
+    }
+
+    /// This node's state with its catalog, which is locked meanwhile. The first call builds it.
+    ///
+    /// # Errors
+    /// When the state cannot be read.
+    pub(crate) async fn catalog(&self) -> Result<(StateRead, impl Deref<Target = Catalog> + use<>), MetaError> {
+        let (node, mut kept) = (self.inner.clone(), self.catalog.clone().lock_owned().await);
+        let updated = tokio::task::spawn_blocking(move || {
+            let (state, changed) = node.state.generation().read_changes();
+            let catalog = match kept.take().zip(changed) {
+                Some((mut catalog, keys)) => {
+                    keys.iter().try_for_each(|key| catalog.update(key, &state.view(), &node.layouts))?;
+                    catalog
+                }
+                None => Catalog::build(&state.view(), &node.layouts)?,
+            };
+            Ok((state, OwnedMutexGuard::map(kept, |kept| kept.insert(catalog))))
+        });
+        updated.await.map_err(MetaError::stopped)?
+    }
+
+    /// The state as this node has it, of any age.
+    pub(crate) fn local(&self) -> StateRead {
+        self.inner.state.read()
     }
 
     /// The index of the last entry applied, now and whenever it changes.

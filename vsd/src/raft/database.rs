@@ -6,13 +6,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rocksdb::{DB, DBRecoveryMode, LogLevel, Options};
+use rocksdb::{BlockBasedOptions, DB, DBRecoveryMode, LogLevel, Options};
 use vs_core::error::{ErrorCode, Failure};
 
 use super::types::LogId;
 
 /// Memory for writes that are not in a file yet, for each of up to two buffers of a database.
 const WRITE_BUFFER_BYTES: usize = 8 << 20;
+const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
 const OPEN_FILES_MAX: i32 = 256;
 
@@ -76,6 +77,10 @@ pub(crate) fn options() -> Options {
 pub(crate) fn state_options() -> Options {
     let mut options = options();
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+    // most lookups of settings and sessions find nothing
+    let mut tables = BlockBasedOptions::default();
+    tables.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
+    options.set_block_based_table_factory(&tables);
     options
 }
 

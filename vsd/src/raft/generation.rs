@@ -15,12 +15,12 @@
 //! | `00 04` | wall time that the last entry names, u64 big-endian |
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs::{self, File},
     io::{self, Write},
     path::{Path, PathBuf},
     sync::{
-        Arc,
+        Arc, Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
 };
@@ -29,7 +29,10 @@ use openraft::EntryPayload;
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use vs_core::{codec, hash::Hasher};
-use vsd_core::meta::{Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response};
+use vsd_core::{
+    catalog::Catalog,
+    meta::{Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response},
+};
 
 use super::{
     database::{self, OpenError, sync_dir},
@@ -48,6 +51,9 @@ pub(crate) const CHECKPOINT: &str = "checkpoint";
 /// Entries applied in one batch: bounds the memory that a restart takes.
 pub(crate) const BATCH_ENTRIES: usize = 256;
 
+/// After this many changed keys the catalog is built anew.
+const CHANGED_KEYS_MAX: usize = 200_000;
+
 /// Names the current generation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Pointer {
@@ -61,6 +67,8 @@ pub(crate) struct Generation {
     // declared first, so that it is closed before its folder is removed
     pub(super) db: DB,
     pub(super) folder: GenerationDir,
+    /// Keys that were written since the catalog was updated; none while it has to be built anew.
+    changed: Mutex<Option<BTreeSet<Vec<u8>>>>,
 }
 
 /// Removes the folder of a replaced generation when its last reader is done.
@@ -144,7 +152,7 @@ impl Generation {
     /// Opens the database in this folder, or creates it.
     pub(crate) fn open(path: PathBuf) -> Result<Self, OpenError> {
         let db = database::open(&path, &database::state_options())?;
-        Ok(Self { db, folder: GenerationDir { path, retired: false.into() } })
+        Ok(Self { db, folder: GenerationDir { path, retired: false.into() }, changed: Mutex::default() })
     }
 
     /// Copies it, as it is now, to a folder on the same file system, and replaces an earlier copy.
@@ -215,7 +223,7 @@ impl Generation {
         chain: [u8; 32],
     ) -> Result<(), StateError> {
         let mut batch = WriteBatch::default();
-        for (key, value) in writes {
+        for (key, value) in &writes {
             match value {
                 Some(value) => batch.put(key, value),
                 None => batch.delete(key),
@@ -226,7 +234,20 @@ impl Generation {
         }
         batch.put(APPLIED, codec::encode(&applied));
         batch.put(CHAIN, chain);
-        Ok(self.db.write_opt(batch, &WriteOptions::default())?)
+        // under the lock, so that a state and its changed keys are of the same moment
+        let mut changed = self.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        self.db.write_opt(batch, &WriteOptions::default())?;
+        if let Some(keys) = &mut *changed {
+            keys.extend(writes.into_keys().filter(|key| Catalog::depends_on(key)));
+        }
+        changed.take_if(|keys| keys.len() > CHANGED_KEYS_MAX);
+        Ok(())
+    }
+
+    /// The state, and the keys of the catalog that have changed since the last call, if they are known.
+    pub(crate) fn read_changes(self: &Arc<Self>) -> (StateRead, Option<BTreeSet<Vec<u8>>>) {
+        let mut changed = self.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        (StateRead::new(self.clone()), changed.replace(BTreeSet::new()))
     }
 
     /// Disk space that a snapshot takes: its files once, and what is still in memory twice.

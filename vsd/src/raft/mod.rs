@@ -1,5 +1,6 @@
 //! openraft and RocksDB: log, state, snapshots, transport, elections, leadership, proposals and linearizable reads.
 
+mod batch;
 pub(crate) mod database;
 pub(crate) mod elections;
 pub(crate) mod generation;

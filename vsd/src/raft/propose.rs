@@ -6,9 +6,12 @@
 
 use std::{sync::Arc, time::Duration};
 
-use openraft::error::{ClientWriteError, RaftError};
 use serde::{Deserialize, Serialize};
-use tokio::{runtime::Handle, sync::Semaphore, time::Instant};
+use tokio::{
+    runtime::Handle,
+    sync::{Semaphore, mpsc, oneshot},
+    time::Instant,
+};
 use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{
@@ -18,6 +21,7 @@ use vsd_core::meta::{
 };
 
 use super::{
+    batch::{Proposal, write_batches},
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     quorum,
@@ -99,17 +103,18 @@ impl ProposeReply {
 /// Proposes commands; clones share the limit of those in flight.
 #[derive(Clone)]
 pub(crate) struct Proposals {
-    raft: Raft,
+    queue: mpsc::UnboundedSender<Proposal>,
     leadership: Leadership,
     peers: Peers,
     state: StateStore,
     in_flight: Arc<Semaphore>,
-    threads: Handle,
 }
 
 impl Proposals {
     pub(crate) fn new(raft: Raft, leadership: Leadership, peers: Peers, state: StateStore, threads: Handle) -> Self {
-        Self { raft, leadership, peers, state, in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)), threads }
+        let (queue, queued) = mpsc::unbounded_channel();
+        threads.spawn(write_batches(raft, state.clone(), queued));
+        Self { queue, leadership, peers, state, in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)) }
     }
 
     /// Returns once no proposal is in flight here.
@@ -164,20 +169,12 @@ impl Proposals {
         if bytes > ENTRY_BYTES_MAX {
             return Err(MetaError::TooLong(bytes));
         }
-        let raft = self.raft.clone();
-        // continues when the caller stops waiting, so that it counts as in flight until it ends
-        let written = self.threads.spawn(async move {
-            let written = raft.client_write(entry).await;
-            drop(permit);
-            written
-        });
+        let (reply, written) = oneshot::channel();
+        self.queue
+            .send(Proposal { entry, bytes, reply, permit })
+            .map_err(|_| MetaError::stopped("it is shutting down"))?;
         tokio::select! {
-            written = written => match written.map_err(MetaError::stopped)? {
-                Ok(written) => Ok(written.data),
-                // it may be in the log, and another leader may commit it
-                Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
-                Err(error) => Err(MetaError::stopped(error)),
-            },
+            written = written => written.map_err(MetaError::stopped)??.ok_or(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
             () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
                 Err(MetaError::OutcomeUnknown(super::leadership::CONTACT_TIMEOUT))
             }

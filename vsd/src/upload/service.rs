@@ -65,7 +65,7 @@ impl UploadService {
         check_programs(&self.uploader.options().media)?;
         check_can_begin(&self.uploader, &begin).await?;
         // the first upload into a new library may be quicker than the leader's own upgrade, and needs it for its sidecars
-        let step = next_upgrade_step(self.uploader.meta().stale().state.tables()).map_err(internal_error)?;
+        let step = next_upgrade_step(self.uploader.meta().local().tables()).map_err(internal_error)?;
         if let Some(step) = step {
             self.uploader.meta().propose(step).await?;
         }
@@ -265,7 +265,13 @@ impl UploadService {
             }
             last_sent = Some(session);
             let change = async {
-                tokio::time::sleep(WATCH_INTERVAL).await;
+                // the end of the processing closes the channel, and is told at once
+                let mut until_end = progress.clone();
+                if until_end.has_changed().is_ok() {
+                    let _ = tokio::time::timeout(WATCH_INTERVAL, until_end.wait_for(|_| false)).await;
+                } else {
+                    tokio::time::sleep(WATCH_INTERVAL).await;
+                }
                 tokio::select! {
                     _ = progress.changed() => {}
                     _ = applied.changed() => {}

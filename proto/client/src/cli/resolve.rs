@@ -48,6 +48,7 @@ pub async fn resolve_video(
             page_token,
             statuses: Vec::new(),
             newest_first: true,
+            words: Vec::new(),
         };
         let ask = |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = cluster.query(deadline, request, ask).await?.value;

@@ -279,6 +279,9 @@ pub struct ListVideosRequest {
     /// In reverse log order instead of by id, if the cluster has that index.
     #[prost(bool, tag = "5")]
     pub newest_first: bool,
+    /// Only videos with all of these in title, description, file name or tags, in any case. Ignored unless the answer is newest first.
+    #[prost(string, repeated, tag = "6")]
+    pub words: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListVideosResponse {

@@ -102,7 +102,7 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
     }
     if args.all {
         // oldest first, so that a later run gives the same numbers
-        ids = all_videos(app).await?.into_iter().rev().map(|video| video.id).collect();
+        ids = all_videos(&Default::default(), app).await?.into_iter().rev().map(|video| video.id).collect();
     }
     download_into_folder(&ids, &args, app).await
 }

@@ -128,6 +128,7 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
             limit: PAGE_ITEMS_MAX,
             page_token,
             statuses: statuses.clone(),
+            words: Vec::new(),
         };
         let list = |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = app.query("ListVideos", request, list).await?;

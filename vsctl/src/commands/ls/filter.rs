@@ -1,7 +1,7 @@
 //! `--filter 'status=ready,views>1000'` and `--sort -views`.
 //!
 //! A condition is KEY OP VALUE, `tag=K` or `tag=K=V`, and all must hold. `~` means "contains" and ignores case. Sizes and durations
-//! may have units. The server filters by status; everything else is filtered here.
+//! may have units. The server narrows a list by status and words; all conditions are checked here.
 
 use std::cmp::Ordering;
 
@@ -110,6 +110,18 @@ impl Filter {
         let statuses =
             STATUSES.into_iter().filter(|status| with_trash || *status != VideoStatus::Trashed).filter(holds);
         statuses.map(Into::into).collect()
+    }
+
+    /// Texts that every match has.
+    pub(crate) fn words(&self) -> Vec<String> {
+        let of_title = self.conditions.iter().filter_map(|condition| {
+            match (condition.key.as_str(), condition.op, &condition.operand) {
+                ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => Some(text.clone()),
+                _ => None,
+            }
+        });
+        let of_tags = self.tags.iter().map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
+        self.words.iter().cloned().chain(of_title).chain(of_tags).collect()
     }
 
     /// Whether to list a video; `row` is the same video as JSON.

@@ -157,7 +157,7 @@ impl Query {
     async fn read_sorted(&self, sort: &Sort, app: &App) -> Result<VideoPage, Failure> {
         let (mut items, mut token, mut age_ms) = (Vec::new(), String::new(), None);
         loop {
-            let page = fetch_page(self.filter.statuses(), token, app).await?;
+            let page = fetch_page(&self.filter, PAGE_ITEMS_MAX, token, app).await?;
             age_ms = age_ms.max(page.age_ms);
             items.extend(self.matching(&page.items).map(|(_, item)| item));
             token = page.next_page_token;
@@ -174,8 +174,12 @@ impl Query {
 
     async fn read_in_order(&self, app: &App) -> Result<VideoPage, Failure> {
         let (mut items, mut at, mut age_ms) = (Vec::new(), self.from.clone(), None);
+        // the first page is usually enough
+        let mut limit = u32::try_from(self.limit.saturating_add(at.skip).saturating_add(1)).ok();
         loop {
-            let page = fetch_page(self.filter.statuses(), at.token.clone(), app).await?;
+            let page =
+                fetch_page(&self.filter, limit.take().unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX), at.token.clone(), app)
+                    .await?;
             age_ms = age_ms.max(page.age_ms);
             for (no, item) in self.matching(&page.items).filter(|(no, _)| *no >= at.skip) {
                 if items.len() == self.limit {
@@ -193,30 +197,39 @@ impl Query {
 
     /// The rows to list, each with its position on the page.
     fn matching<'a>(&'a self, videos: &'a [v1::Video]) -> impl Iterator<Item = (usize, Value)> + 'a {
-        let row = |video| serde_json::to_value(VideoRow::new(video)).unwrap_or_default();
         let rows = videos.iter().enumerate().map(move |(no, video)| (no, video, row(video)));
         rows.filter(|(_, video, row)| self.filter.matches(video, row)).map(|(no, _, row)| (no, row))
     }
 }
 
-async fn fetch_page(statuses: Vec<i32>, page_token: String, app: &App) -> Result<v1::ListVideosResponse, Failure> {
+fn row(video: &v1::Video) -> Value {
+    serde_json::to_value(VideoRow::new(video)).unwrap_or_default()
+}
+
+async fn fetch_page(
+    filter: &Filter,
+    limit: u32,
+    page_token: String,
+    app: &App,
+) -> Result<v1::ListVideosResponse, Failure> {
     let request = v1::ListVideosRequest {
         consistency: app.consistency(),
-        limit: PAGE_ITEMS_MAX,
+        limit,
         page_token,
-        statuses,
+        statuses: filter.statuses(),
+        words: filter.words(),
         newest_first: true,
     };
     let list = |client: Client, request| async move { client.meta().list_videos(request).await };
     app.query("ListVideos", request, list).await
 }
 
-/// Every video that is not in the trash, newest first.
-pub(super) async fn all_videos(app: &App) -> Result<Vec<v1::Video>, Failure> {
+/// Every video that matches, newest first.
+pub(crate) async fn all_videos(filter: &Filter, app: &App) -> Result<Vec<v1::Video>, Failure> {
     let (mut videos, mut token) = (Vec::new(), String::new());
     loop {
-        let page = fetch_page(Vec::new(), token, app).await?;
-        videos.extend(page.items);
+        let page = fetch_page(filter, PAGE_ITEMS_MAX, token, app).await?;
+        videos.extend(page.items.into_iter().filter(|video| filter.matches(video, &row(video))));
         token = page.next_page_token;
         if token.is_empty() {
             return Ok(videos);

@@ -116,6 +116,10 @@ pub enum Command {
     Upgrade {
         version: u32,
     },
+    /// Commands that waited for the log at the same time. Each is applied or rejected alone, in this order.
+    Batch {
+        entries: Vec<CommandEntry>,
+    },
     /// Changes nothing: marks a point of the log at which replicas are compared.
     Mark,
 
@@ -311,6 +315,7 @@ impl Command {
         match self {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
+            Self::Batch { .. } => 6,
             Self::IndexPut { .. } => 5,
             Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
             Self::Commit { tracks, .. } if tracks.iter().any(|track| track.kind == TrackKind::Poster) => 5,

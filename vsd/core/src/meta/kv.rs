@@ -86,7 +86,7 @@ impl<'a> Txn<'a> {
 
     /// Adds the changes of a transaction that ran over this one.
     pub fn merge_writes(&mut self, writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>) {
-        self.writes.extend(writes);
+        if self.writes.is_empty() { self.writes = writes } else { self.writes.extend(writes) }
     }
 
     /// The changes, in the order of their keys; no value deletes.

@@ -78,7 +78,7 @@ pub(crate) fn check<F: TableDef>((key, bytes): &KvPair) -> Result<(), TableError
     value_of::<F>(key, bytes).map(drop)
 }
 
-fn id_of<F: TableDef>(key: &[u8]) -> Result<F::Id, TableError> {
+pub(crate) fn id_of<F: TableDef>(key: &[u8]) -> Result<F::Id, TableError> {
     let damaged = || damaged_error(key, codec::DecodeError::Damaged("not a key of its table".to_owned()));
     let mut rest = key.strip_prefix(&[F::TAG]).ok_or_else(damaged)?;
     let id = F::Id::deser_key(&mut rest).ok_or_else(damaged)?;

@@ -121,6 +121,11 @@ impl<'a> View<'a> {
     /// The video that `text` names: an id, a prefix of one or an exact title. Or else the name of its file or a prefix of the
     /// shortest length, which words such as "300" and "Ace" look like. Last, a title or file name in another case or Unicode form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
+        if let Ok(id) = text.parse()
+            && let Some(video) = self.video(id)?
+        {
+            return Ok(VideoMatch::One(Box::new(video)));
+        }
         let mut found = self.videos_with_id_or_title(text)?;
         if found.is_empty() {
             found = [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat();
@@ -377,6 +382,17 @@ impl<'a> View<'a> {
     /// Events after the one with this number; 0 for the oldest kept.
     pub fn events(&self, after: u64, limit: u32) -> Read<Vec<Event>> {
         self.list::<Events>(Some(after), limit)
+    }
+
+    /// Visits every record of a table, with one page in memory.
+    pub(crate) fn for_each<F: TableDef>(&self, mut visit: impl FnMut(&F::Value) -> Read<()>) -> Read<()> {
+        let mut after = None;
+        loop {
+            let mut rows = page::<F>(self.tables, &[F::TAG], after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
+            rows.iter().try_for_each(|(_, record)| visit(record))?;
+            let Some((last, _)) = rows.pop() else { return Ok(()) };
+            after = Some(last);
+        }
     }
 
     fn list<F: TableDef>(&self, after: Option<F::Id>, limit: u32) -> Read<Vec<F::Value>> {

@@ -84,6 +84,21 @@ pub struct DesiredScheme {
     pub deferred: Option<ErasureDeferral>,
 }
 
+/// What the scheme of an asset depends on, besides its views.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SchemeFacts {
+    pub scheme: Scheme,
+    redundancy: Redundancy,
+    created_at: ClusterTime,
+    no_migration_until: ClusterTime,
+}
+
+impl From<&AssetRecord> for SchemeFacts {
+    fn from(&AssetRecord { scheme, redundancy, created_at, no_migration_until, .. }: &AssetRecord) -> Self {
+        Self { scheme, redundancy, created_at, no_migration_until }
+    }
+}
+
 /// Views of all videos that share the asset.
 ///
 /// # Errors
@@ -95,11 +110,12 @@ pub fn total_views(view: View<'_>, asset: AssetId) -> Result<u64, TableError> {
 
 #[must_use]
 pub fn temperature(
-    asset: &AssetRecord,
+    asset: impl Into<SchemeFacts>,
     views: u64,
     now: ClusterTime,
     policy: &RedundancyPolicy,
 ) -> (Temperature, SchemeReason) {
+    let asset = asset.into();
     if asset.created_at.plus_ms(policy.min_age_ms) > now {
         return (Temperature::Hot, SchemeReason::New);
     }
@@ -112,12 +128,13 @@ pub fn temperature(
 /// The scheme of an asset with so many views, on a layout of so many nodes.
 #[must_use]
 pub fn desired_scheme(
-    asset: &AssetRecord,
+    asset: impl Into<SchemeFacts>,
     views: u64,
     now: ClusterTime,
     policy: &RedundancyPolicy,
     layout_nodes: usize,
 ) -> DesiredScheme {
+    let asset = asset.into();
     if now < asset.no_migration_until {
         return DesiredScheme { scheme: asset.scheme, reason: SchemeReason::Cancelled, deferred: None };
     }

@@ -95,6 +95,10 @@ impl ApplyContext<'_, '_> {
             Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
             Command::NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
             Command::Upgrade { version } => self.upgrade(*version),
+            Command::Batch { entries } => {
+                let responses = entries.iter().map(|entry| apply(self.txn, self.index, entry));
+                Ok(Response::Batch(responses.collect::<Result<_, _>>()?))
+            }
             Command::Mark => Ok(Response::Marked { index: self.index }),
             Command::ClientOpen { client } => self.client_open(*client),
             Command::ClientClose { client } => self.client_close(*client),

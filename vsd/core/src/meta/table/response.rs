@@ -54,6 +54,8 @@ pub enum Response {
     Pending { asset: AssetId, version: Version, ballot: Ballot, scheme: Scheme, epoch: Epoch },
     /// The job as it is now.
     Job { id: JobId, state: JobState },
+    /// The response to each command of a batch.
+    Batch(Vec<Response>),
     /// The entry at this index is the mark.
     Marked { index: u64 },
     /// Housekeeping handled this many records; more may be due.

@@ -160,6 +160,16 @@ fn name_hash(name: &str) -> Hash {
 
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
+    let has_same_keys = |old: VideoRecord| {
+        (old.position(), old.asset, &old.title, &old.file_name)
+            == (video.position(), video.asset, &video.title, &video.file_name)
+    };
+    if txn.load::<Videos>(&video.id)?.is_some_and(has_same_keys)
+        && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches()
+    {
+        txn.put::<Videos>(&video.id, video);
+        return Ok(());
+    }
     remove(txn, video.id)?;
     txn.put::<Videos>(&video.id, video);
     txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());

@@ -235,6 +235,11 @@ fn commands_of_all_releases_still_decode() {
     assert!(version_4.ends_with(&codec::encode(&rejoin_entries()[1])), "it is what this build writes");
 
     assert_eq!(unframed(include_bytes!("../golden/commands-v7.bin")), media_entries());
+    let (version_6, command) =
+        (include_bytes!("../golden/commands-v8.bin"), Command::Batch { entries: media_entries()[1..].into() });
+    let batch = CommandEntry { wall_ms: 1, client: None, command };
+    assert!(version_6.ends_with(&codec::encode(&batch)), "it is what this build writes");
+    assert_eq!(unframed(version_6), [batch]);
 }
 
 #[test]

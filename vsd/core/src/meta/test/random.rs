@@ -1,5 +1,6 @@
 //! Random histories: the invariants hold after every command, and the same log gives the same bytes (CON-2).
 
+use crate::catalog::Catalog;
 use crate::meta::apply::apply;
 use crate::meta::table::{
     ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role, SettingName, SourceInfo,
@@ -308,6 +309,39 @@ proptest! {
         let mut replica = MemKvStore::default();
         replica.write(txn.into_writes());
         prop_assert_eq!(replica, meta.tables);
+    }
+
+    #[test]
+    fn the_catalog_follows_the_state(acts in vec(act(), 1..60)) {
+        let (mut meta, mut catalog, layouts) = (upgrade::upgraded(), Catalog::default(), LayoutCache::default());
+        for act in &acts {
+            let before = meta.tables.clone();
+            commands(meta.view(), act).into_iter().for_each(|command| drop(meta.run(command)));
+            let keys: BTreeSet<_> = before.iter().chain(meta.tables.iter()).map(|(key, _)| key).collect();
+            for key in keys.into_iter().filter(|key| Catalog::depends_on(key) && before.get(key) != meta.tables.get(key)) {
+                catalog.update(key, &meta.view(), &layouts).expect("readable");
+            }
+            prop_assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
+            let newest = meta.view().newest_videos(None, 999).expect("readable");
+            prop_assert!(catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id)));
+        }
+        invariant::check(&meta.tables);
+    }
+
+    #[test]
+    fn a_batch_does_what_its_commands_do_alone(acts in vec(act(), 1..40)) {
+        let (mut alone, mut together) = (upgrade::upgraded(), upgrade::upgraded());
+        let (mut entries, mut responses) = (Vec::new(), Vec::new());
+        for act in &acts {
+            for command in commands(alone.view(), act) {
+                let entry = CommandEntry { wall_ms: 7, client: None, command };
+                alone.index = together.index;
+                responses.push(alone.apply_entry(entry.clone()));
+                entries.push(entry);
+            }
+        }
+        prop_assert_eq!(together.run(Command::Batch { entries }), Response::Batch(responses));
+        prop_assert_eq!(together.tables, alone.tables);
     }
 
     #[test]

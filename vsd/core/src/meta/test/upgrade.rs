@@ -1,4 +1,4 @@
-//! Command versions 4 and 5: when they are reached, the index by age, and rejoining.
+//! Command versions after 3: when they are reached, the index by age, and rejoining.
 
 use vs_core::media::index::{FragmentRef, FragmentStart, IndexPage};
 
@@ -15,6 +15,13 @@ pub(crate) fn new_spec() -> NodeSpec {
 fn upgrade_node(meta: &mut TestMeta, node: u64) {
     let Command::Bootstrap { dirs, .. } = bootstrap() else { unreachable!("it is that command") };
     assert_eq!(code(&meta.run(Command::NodeUpdate { node: NodeId(node), spec: new_spec(), dirs })), None);
+}
+
+pub(crate) fn upgraded() -> TestMeta {
+    let mut meta = TestMeta::new();
+    upgrade_node(&mut meta, 1);
+    assert_eq!(meta.run(Command::Upgrade { version: table::COMMAND_VERSION }), Response::Done);
+    meta
 }
 
 #[test]

@@ -1,0 +1,224 @@
+//! A summary of the library in memory, so that a search or a status decodes no records. It is not replicated.
+//!
+//! Invariant: after [`Catalog::update`] with every key that has changed, it equals one that is built anew.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+
+use vs_core::{
+    id::{AssetId, UploadId, VideoId},
+    text::fold,
+};
+
+use crate::{
+    meta::{
+        kv::TableError,
+        layout_cache::LayoutCache,
+        table::{
+            assets::{AssetRecord, AssetState, Assets, IngestStatus},
+            clock::ClusterTime,
+            uploads::{UploadRecord, Uploads},
+            videos::{ListPosition, VideoRecord, Videos},
+        },
+        table_def::{TableDef, id_of},
+        view::View,
+    },
+    repair::scheme_policy::SchemeFacts,
+};
+
+/// [`ListPosition::key`].
+type AgeKey = (u64, u64, VideoId);
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Catalog {
+    videos: BTreeMap<AgeKey, VideoSummary>,
+    ages: BTreeMap<VideoId, AgeKey>,
+    assets: BTreeMap<AssetId, AssetRow>,
+    trash: BTreeSet<(ClusterTime, VideoId)>,
+    open_uploads: BTreeSet<UploadId>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct VideoSummary {
+    pub asset: AssetId,
+    pub trashed_at: Option<ClusterTime>,
+    views: u64,
+    /// Title, description, file name and tags, folded, each on a line.
+    text: Box<str>,
+}
+
+/// Its halves are updated in any order.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct AssetRow {
+    summary: Option<AssetSummary>,
+    usage: AssetUsage,
+}
+
+/// A live asset.
+#[derive(Debug, PartialEq, Eq)]
+pub struct AssetSummary {
+    pub status: IngestStatus,
+    pub facts: SchemeFacts,
+    pub uploaded_bytes: u64,
+    pub logical_bytes: u64,
+    pub physical_bytes: u64,
+    pub has_original: bool,
+    pub is_damaged: bool,
+    pub is_misplaced: bool,
+}
+
+/// The videos of an asset.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct AssetUsage {
+    pub listed: u32,
+    pub trashed: u32,
+    pub views: u64,
+}
+
+#[allow(clippy::missing_errors_doc, reason = "it fails when the tables cannot be read, and only then")]
+impl Catalog {
+    /// Whether a change of this key of the state concerns it.
+    #[must_use]
+    pub fn depends_on(key: &[u8]) -> bool {
+        matches!(key, [Videos::TAG | Assets::TAG | Uploads::TAG, ..])
+    }
+
+    pub fn build(view: &View<'_>, layouts: &LayoutCache) -> Result<Self, TableError> {
+        let mut catalog = Self::default();
+        view.for_each::<Assets>(|asset| catalog.set_asset(asset.id, Some(asset), view, layouts))?;
+        view.for_each::<Videos>(|video| {
+            catalog.set_video(video.id, Some(video));
+            Ok(())
+        })?;
+        view.for_each::<Uploads>(|upload| {
+            catalog.set_upload(upload.id, Some(upload));
+            Ok(())
+        })?;
+        // inserted in order, its nodes were left half empty
+        catalog.assets = catalog.assets.into_iter().collect();
+        Ok(catalog)
+    }
+
+    /// Reads the record under a key again.
+    pub fn update(&mut self, key: &[u8], view: &View<'_>, layouts: &LayoutCache) -> Result<(), TableError> {
+        match key {
+            [Videos::TAG, ..] => {
+                let id = id_of::<Videos>(key)?;
+                self.set_video(id, view.video(id)?.as_ref());
+            }
+            [Assets::TAG, ..] => {
+                let id = id_of::<Assets>(key)?;
+                self.set_asset(id, view.asset(id)?.as_ref(), view, layouts)?;
+            }
+            [Uploads::TAG, ..] => {
+                let id = id_of::<Uploads>(key)?;
+                self.set_upload(id, view.upload(id)?.as_ref());
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// The videos with all these words, newest first.
+    pub fn search(
+        &self,
+        words: &[String],
+        after: Option<ListPosition>,
+    ) -> impl Iterator<Item = (VideoId, &VideoSummary)> {
+        let words: Vec<_> = words.iter().map(|word| fold(word)).collect();
+        let start = after.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key()));
+        let videos = self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
+        videos.filter(move |(_, video)| words.iter().all(|word| video.text.contains(word)))
+    }
+
+    #[must_use]
+    pub fn asset(&self, id: AssetId) -> Option<&AssetSummary> {
+        self.assets.get(&id)?.summary.as_ref()
+    }
+
+    pub fn assets(&self) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
+        self.assets.iter().filter_map(|(id, row)| Some((*id, row.summary.as_ref()?, row.usage)))
+    }
+
+    #[must_use]
+    pub fn last_trashed_at(&self) -> Option<ClusterTime> {
+        self.trash.last().map(|(at, _)| *at)
+    }
+
+    #[must_use]
+    pub fn open_uploads(&self) -> usize {
+        self.open_uploads.len()
+    }
+
+    fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
+        if let Some(old) = self.ages.remove(&id).and_then(|age| self.videos.remove(&age)) {
+            self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
+            self.change_asset(old.asset, |AssetRow { usage, .. }| {
+                if old.trashed_at.is_some() {
+                    usage.trashed -= 1
+                } else {
+                    usage.listed -= 1
+                }
+                usage.views = usage.views.wrapping_sub(old.views);
+            });
+        }
+        let Some(record @ &VideoRecord { asset, views, .. }) = record else { return };
+        let trashed_at = record.trashed.map(|trashed| trashed.at);
+        self.trash.extend(trashed_at.map(|at| (at, id)));
+        self.change_asset(asset, |AssetRow { usage, .. }| {
+            if trashed_at.is_some() {
+                usage.trashed += 1
+            } else {
+                usage.listed += 1
+            }
+            usage.views = usage.views.wrapping_add(views);
+        });
+        let mut text = format!("{}\n{}\n{}", record.title, record.description, record.file_name);
+        text.extend(record.tags.iter().flat_map(|(key, value)| ["\n", key, "=", value]));
+        self.ages.insert(id, record.position().key());
+        self.videos
+            .insert(record.position().key(), VideoSummary { asset, trashed_at, views, text: fold(&text).into() });
+    }
+
+    fn set_asset(
+        &mut self,
+        id: AssetId,
+        record: Option<&AssetRecord>,
+        view: &View<'_>,
+        layouts: &LayoutCache,
+    ) -> Result<(), TableError> {
+        let summary = match record.filter(|asset| asset.state == AssetState::Live) {
+            Some(asset) => Some(AssetSummary {
+                status: asset.status.clone(),
+                facts: asset.into(),
+                uploaded_bytes: asset.bytes,
+                logical_bytes: asset.track_bytes(),
+                physical_bytes: asset.physical_bytes(layouts.width(view, asset.placement_epoch)?),
+                has_original: asset.options.keep_original,
+                is_damaged: asset.damaged,
+                is_misplaced: asset.has_misplaced_replicas(),
+            }),
+            None => None,
+        };
+        self.change_asset(id, |row| row.summary = summary);
+        Ok(())
+    }
+
+    fn change_asset(&mut self, id: AssetId, change: impl FnOnce(&mut AssetRow)) {
+        let row = self.assets.entry(id).or_default();
+        change(row);
+        if *row == AssetRow::default() {
+            self.assets.remove(&id);
+        }
+    }
+
+    fn set_upload(&mut self, id: UploadId, record: Option<&UploadRecord>) {
+        if record.is_none_or(UploadRecord::is_over) {
+            self.open_uploads.remove(&id);
+        } else {
+            self.open_uploads.insert(id);
+        }
+    }
+}
