@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::NodeId,
+    id::{NodeId, VideoId},
 };
 use vs_wire::v1;
 use vsd_core::meta::{
@@ -66,7 +66,13 @@ pub(crate) fn asset_of(view: &View<'_>, record: &VideoRecord) -> Result<AssetRec
 
 /// The video with this id, prefix of an id, or title.
 pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
-    match view.resolve(text).map_err(internal_error)? {
+    // any other name than a whole id may need a scan of all videos
+    let found = if text.parse::<VideoId>().is_ok() {
+        view.resolve(text)
+    } else {
+        tokio::task::block_in_place(|| view.resolve(text))
+    };
+    match found.map_err(internal_error)? {
         VideoMatch::One(record) => Ok(*record),
         VideoMatch::None => Err(Failure::new(ErrorCode::NotFound, format!("no video `{text}`")).hint("vsctl ls")),
         VideoMatch::Ambiguous(candidates) => {

@@ -34,6 +34,7 @@ use crate::{
 
 /// Longest page, in bytes: descriptions may be long, and a message may not.
 const PAGE_BYTES_MAX: usize = 4 << 20;
+const WORDS_MAX: usize = 100;
 
 /// The order of a list, and the last video that was read.
 #[derive(Clone, Copy)]
@@ -79,6 +80,9 @@ impl Cursor {
 impl Services {
     async fn list(&self, request: v1::ListVideosRequest) -> Result<v1::ListVideosResponse, Failure> {
         let limit = check_limit(request.limit)?;
+        if request.words.len() > WORDS_MAX {
+            return Err(Failure::new(ErrorCode::Invalid, format!("a search has at most {WORDS_MAX} words and tags")));
+        }
         let statuses: BTreeSet<_> = request.statuses().collect();
         let (state, age_ms) = self.state(request.consistency()).await?;
         let mut cursor = Cursor::new(&state.view(), &request)?;

@@ -1,6 +1,6 @@
 //! Group commit. openraft syncs its log for each entry, so commands that arrive during a commit share the next entry.
 //!
-//! Invariant: a command waits only for the commit before it, and is answered only when its own entry is applied.
+//! Invariant: a command is answered only when its own entry is applied.
 
 use std::time::Duration;
 
@@ -20,6 +20,16 @@ use super::{
 const BATCH_BYTES_MAX: usize = 64 << 10;
 /// How long the next entry waits for a slow commit, or for one that never ends.
 const COMMIT_WAIT: Duration = Duration::from_millis(20);
+
+/// After a round for this many callers, the next one waits a moment for more: a round costs as much as ten calls.
+const BUSY_ROUND_CALLERS: usize = 8;
+const GATHER_TIME: Duration = Duration::from_millis(1);
+
+pub(super) async fn gather_if_busy(callers: usize) {
+    if callers >= BUSY_ROUND_CALLERS {
+        tokio::time::sleep(GATHER_TIME).await;
+    }
+}
 
 /// `None` if this node has lost the lead: the entry may be in the log, and another leader may commit it.
 pub(super) type Outcome = Result<Option<Response>, MetaError>;
@@ -42,7 +52,7 @@ impl Proposal {
 /// Runs until the last sender is dropped. The permits bound the queue.
 pub(super) async fn write_batches(raft: Raft, state: StateStore, mut queue: mpsc::UnboundedReceiver<Proposal>) {
     let (mut waiting, mut has_batches) = (Vec::new(), false);
-    while queue.recv_many(&mut waiting, usize::MAX).await > 0 {
+    while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
         has_batches = has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
         let (mut proposals, mut last_commit) = (waiting.drain(..).peekable(), None);
         while let Some(first) = proposals.next() {
@@ -57,6 +67,7 @@ pub(super) async fn write_batches(raft: Raft, state: StateStore, mut queue: mpsc
         }
         if let Some(commit) = last_commit.filter(|_| has_batches) {
             let _ = timeout(COMMIT_WAIT, commit).await;
+            gather_if_busy(callers).await;
         }
     }
 }

@@ -15,6 +15,7 @@ use vs_core::id::NodeId;
 use vs_wire::v1;
 
 use super::{
+    batch::gather_if_busy,
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     propose::LEADERLESS_MAX,
@@ -65,12 +66,13 @@ pub(crate) struct ReadIndexWorker {
 impl ReadIndexWorker {
     async fn serve(mut self, mut asked: mpsc::Receiver<ReadWaiter>) {
         let mut readers = Vec::new();
-        while asked.recv_many(&mut readers, READERS_MAX).await > 0 {
+        while let callers @ 1.. = asked.recv_many(&mut readers, READERS_MAX).await {
             let result = self.confirm_read_index().await;
             for reader in readers.drain(..) {
                 // a reader that has gone needs no answer
                 drop(reader.send(result.clone()));
             }
+            gather_if_busy(callers).await;
         }
     }
 

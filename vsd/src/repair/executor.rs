@@ -41,7 +41,10 @@ pub(crate) fn spawn_repairer(host: DaemonHost, stop: CancellationToken) -> (Repa
                 let _ = reply.send(repairer.apply_action(action).await);
             }
         };
-        stop.run_until_cancelled(async { tokio::join!(repairer.run(), apply_actions) }).await;
+        // a pass reads all assets without a pause, and must not hold up the calls of clients
+        let mut running = Box::pin(repairer.run());
+        let running = std::future::poll_fn(|context| tokio::task::block_in_place(|| running.as_mut().poll(context)));
+        stop.run_until_cancelled(async { tokio::join!(running, apply_actions) }).await;
     };
     (handle, tokio::spawn(work))
 }

@@ -58,7 +58,7 @@ impl Uploader {
     async fn scan_spool(&self) -> Result<(), Failure> {
         let found = {
             let state = self.meta().read().await?;
-            lease::scan_uploads(&state.view(), self.node()).map_err(internal_error)?
+            tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node())).map_err(internal_error)?
         };
         for upload in found.due {
             if !lock(&self.inner.declined).is_declined(upload, self.host().now(), found.takeover_after) {

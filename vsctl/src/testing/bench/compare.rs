@@ -23,7 +23,7 @@ Examples:
   vsctl bench compare before.json after.json
   vsctl bench compare before.json after.json --tolerance 25
 
-Exits 1 when B misses a target that A met.";
+Exits 1 when B misses or skips a target that A met.";
 
 /// Compare two reports
 #[derive(Args, Debug)]
@@ -66,7 +66,7 @@ pub(super) fn run(args: &CompareArgs, app: &App) -> anyhow::Result<Exit> {
         let a = earlier.iter().find(|a| a.name == b.name).unwrap_or(&none);
         let percent = a.value.zip(b.value).map(|(a, b)| if a == b { 0.0 } else { ((b / a - 1.0) * 100.0).round() });
         let verdict = match percent.zip(Target::named(&b.name)) {
-            _ if (a.outcome, b.outcome) == (Outcome::Met, Outcome::Missed) => "missed",
+            _ if a.outcome == Outcome::Met && b.outcome != Outcome::Met => "missed",
             None => "unknown",
             Some((percent, _)) if percent.abs() <= args.tolerance.into() => "same",
             Some((percent, target)) if (percent < 0.0) == target.is_lower_better() => "better",

@@ -20,6 +20,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
+    limit::SLOT_NODES_MAX,
     manifest::ORIGINAL_TRACK,
 };
 use vs_wire::v1;
@@ -73,7 +74,7 @@ pub(super) async fn measure_all(
     let bench = Bench { app, nodes, endpoints, tag, figures: RefCell::default() };
     if let Some(video) = bench.step("a test video", bench.upload(app, videos.repeated(seconds)?)).await {
         bench.step("uploads", bench.uploads(&mut videos)).await;
-        bench.step("calls", bench.calls(&video)).await;
+        bench.step("calls", Box::pin(bench.calls(&video))).await;
         bench.step("chunks", bench.chunks(&video)).await;
         bench
             .step(
@@ -244,8 +245,11 @@ impl Bench<'_> {
                 .map(|row| number(row, "chunks") as f64)
                 .sum()
         };
-        match &self.nodes.iter().map(sent_by).collect::<Vec<f64>>()[..] {
-            [_] => self.skip("load_spread", "there is one node"),
+        match &self.nodes.iter().filter(|node| node.state == "up").map(sent_by).collect::<Vec<f64>>()[..] {
+            [_] => self.skip("load_spread", "one node is up"),
+            sent if sent.len() > SLOT_NODES_MAX => {
+                self.skip("load_spread", "one video is too little for so many nodes")
+            }
             sent => {
                 let mean = sent.iter().sum::<f64>() / sent.len() as f64;
                 let variance = sent.iter().map(|chunks| (chunks - mean).powi(2)).sum::<f64>() / sent.len() as f64;
@@ -282,6 +286,10 @@ impl Bench<'_> {
     }
 
     async fn failover(&self) -> Result<(), Failure> {
+        if self.nodes.iter().any(|node| node.state == "down") {
+            self.skip("failover", "a node is down");
+            return Ok(());
+        }
         let cluster = Cluster::find(self.app, true).await?;
         if cluster.check_size().is_err() || cluster.fault_targets().len() < cluster.members.len() {
             self.skip("failover", "leaders are killed only in `vsd dev --nodes 3`");

@@ -105,6 +105,7 @@ async fn run_all(args: &RunArgs, app: &App) -> anyhow::Result<Exit> {
         app.print_plan(&format!(
             "plan: upload test videos, play them {players} times at once for {seconds} s, and purge them"
         ));
+        app.print_plan("plan: kill the leader once, if this is a cluster of `vsd dev`");
         return Ok(Exit::Ok);
     }
     let mut figures = measure::measure_all(app, &status.nodes, players, seconds).await?;

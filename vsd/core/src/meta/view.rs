@@ -130,7 +130,7 @@ impl<'a> View<'a> {
         if found.is_empty() {
             found = [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat();
         }
-        if found.is_empty() {
+        if found.is_empty() && text.parse::<VideoId>().is_err() {
             found = self.videos_with_folded_name(text)?;
         }
         found.sort_by_key(|video| video.id);

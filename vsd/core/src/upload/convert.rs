@@ -60,7 +60,7 @@ impl Conversion {
         file_bytes: u64,
     ) -> Result<(), Interruption> {
         let host = writer.host;
-        while let Some(mut tracks) = self.passes.last().cloned() {
+        while let Some(mut tracks) = self.passes.last().filter(|_| !self.has_lost_picture()).cloned() {
             if tracks.iter().any(|plan| writer.has_committed(&plan.track.name)) {
                 return Err(Interruption::NewBallot);
             }
@@ -87,7 +87,7 @@ impl Conversion {
                     self.fall_back(host, tracks.drain(slowest).map(|plan| (plan, TrackError::Unusable(why.clone()))));
                     vec![tracks]
                 }
-                Err(PassError::Process(_)) if self.media.keeps_gaps && self.made.is_empty() => {
+                Err(PassError::ClockJump) => {
                     self.media.keeps_gaps = false;
                     continue;
                 }
@@ -102,6 +102,13 @@ impl Conversion {
         }
         self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
         Ok(())
+    }
+
+    /// Whether the upload fails, whatever becomes of the other tracks.
+    fn has_lost_picture(&self) -> bool {
+        let is_video = |plan: &&TrackPlan| plan.track.kind == TrackKind::Video;
+        self.lost.iter().map(|(plan, _)| plan).filter(is_video).count()
+            >= self.media.tracks.iter().filter(is_video).count().max(1)
     }
 
     /// The next way to make each of these tracks. Those without one are lost.

@@ -52,6 +52,8 @@ pub(crate) struct PassOutcome {
 #[derive(Debug)]
 pub(crate) enum PassError {
     Process(ProcessError),
+    /// The pass has kept a gap that is a jump of the clock.
+    ClockJump,
     /// Storing failed, or processing stops.
     Interrupted(Failure),
 }
@@ -100,8 +102,7 @@ pub(crate) async fn run_pass<W: UploadHost>(
     }
     let started = unless_cancelled(host, host.start_process(media, tracks)).await;
     let mut program = started.flatten().map_err(PassError::Interrupted)?;
-    let reading = read_outputs(&mut program, &mut outputs, media.keeps_gaps && tracks.len() == media.tracks.len())
-        .map_err(PassError::Process);
+    let reading = read_outputs(&mut program, &mut outputs, media.keeps_gaps && tracks.len() == media.tracks.len());
     let writing = writes.flat_map(stream::iter).try_collect::<Vec<_>>().map_err(PassError::Interrupted);
     let ended = unless_cancelled(host, try_join(reading, writing)).await;
     program.kill().await;
@@ -121,11 +122,11 @@ async fn read_outputs<W: UploadHost>(
     program: &mut W::MediaProcess,
     outputs: &mut [Output<'_, W>],
     stops_at_jump: bool,
-) -> Result<bool, ProcessError> {
-    while let Some((at, bytes)) = program.read().await? {
+) -> Result<bool, PassError> {
+    while let Some((at, bytes)) = program.read().await.map_err(PassError::Process)? {
         outputs[at].cut(|cutter| cutter.push(&bytes)).await;
         if stops_at_jump && has_clock_jump(outputs) {
-            return Err(ProcessError::Failed("its clock jumps".to_owned()));
+            return Err(PassError::ClockJump);
         }
         if outputs.iter().all(|output| output.cutter.is_err()) {
             return Ok(false);
@@ -133,10 +134,10 @@ async fn read_outputs<W: UploadHost>(
         if outputs.iter().flat_map(|output| &output.cutter).map(Cutter::buffered_bytes).sum::<usize>()
             > BUFFERED_BYTES_MAX
         {
-            return Err(ProcessError::Failed("its segments need too much memory".to_owned()));
+            return Err(PassError::Process(ProcessError::Failed("its segments need too much memory".to_owned())));
         }
     }
-    let had_read_errors = program.wait().await?;
+    let had_read_errors = program.wait().await.map_err(PassError::Process)?;
     for output in outputs {
         output.cut(|cutter| Ok(vec![cutter.finish()?])).await;
         output.segments.close_channel();
@@ -148,9 +149,8 @@ async fn read_outputs<W: UploadHost>(
 fn has_clock_jump<W: UploadHost>(outputs: &[Output<'_, W>]) -> bool {
     let first_of =
         |kind| outputs.iter().flat_map(|output| &output.cutter).find(|cutter| cutter.plan.track.kind == kind);
-    let gaps =
-        [TrackKind::Video, TrackKind::Audio].into_iter().filter_map(first_of).map(|cutter| cutter.last_gap.clone());
-    gaps.reduce(|a, b| a.start.max(b.start)..a.end.min(b.end)).is_some_and(|common| !common.is_empty())
+    let both = first_of(TrackKind::Video).zip(first_of(TrackKind::Audio));
+    both.is_some_and(|(a, b)| a.last_gap.start.max(b.last_gap.start) < a.last_gap.end.min(b.last_gap.end))
         || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
 }
 

@@ -426,9 +426,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         lost.iter().for_each(|(track, why)| plan.leave_out(track.stream, why));
         let tracks: Vec<_> = made.iter().map(|made| made.track.clone()).chain(sidecars).collect();
         if tracks.iter().any(|track| track.kind == main) {
+            let end_us = tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
+            plan.note_damage(end_us, conversion.had_read_errors, self.upgrade.has_media_details());
             if self.upgrade.has_media_details() {
-                let end_us = tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
-                plan.note_damage(end_us, conversion.had_read_errors);
                 for command in index_commands(self.asset(), made) {
                     self.propose(command).await?;
                 }

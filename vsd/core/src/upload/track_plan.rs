@@ -30,7 +30,7 @@ pub(crate) const ADTS: &[&str] = &["mpegts", "mpeg", "aac"];
 const INDEXED: &[&str] = &["mov", "matroska"];
 
 const LEFT_OUT: &str = "kept in the original only";
-const DAMAGED: &str = "ffmpeg reported errors in this file, so parts of it may not play";
+const DAMAGED: &str = "the file is damaged or cut off, so parts of it may not play";
 
 const VIDEO_COPIED: &[&str] = &["h264", "hevc", "av1", "vp9"];
 const AUDIO_COPIED: &[&str] = &["aac", "opus", "mp3", "ac3", "eac3", "flac"];
@@ -86,15 +86,16 @@ impl MediaPlan {
         self.set_note(stream, &left_out(why));
     }
 
-    /// Records what the file lacks if its tracks end at `end_us`.
-    pub(crate) fn note_damage(&mut self, end_us: u64, had_read_errors: bool) {
+    /// Records what the file lacks if its tracks end at `end_us`. Without `has_field` the state takes only a note.
+    pub(crate) fn note_damage(&mut self, end_us: u64, had_read_errors: bool, has_field: bool) {
         // a whole one may be longer than its sound and picture, by subtitles or edits
         if self.is_container(INDEXED) && !had_read_errors {
             return;
         }
         self.source.missing_us =
             Some(self.announced_us.saturating_sub(end_us)).filter(|missing| *missing > MISSING_US_IGNORED);
-        if self.is_container(INDEXED)
+        let is_damaged = self.source.missing_us.take_if(|_| !has_field).is_some() || self.is_container(INDEXED);
+        if is_damaged
             && self.source.missing_us.is_none()
             && let Some(first) = self.tracks.first()
         {
