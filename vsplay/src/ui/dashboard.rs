@@ -346,6 +346,7 @@ fn quality(tracks: &[Track], auto: bool) -> String {
     let Some(track) = tracks.first() else { return String::new() };
     let how = if auto { "auto".to_owned() } else { sanitize(&track.name) };
     match track.kind {
+        TrackKind::Video if track.height > track.width => format!("{}x{} {how}", track.width, track.height),
         TrackKind::Video if track.height > 0 => format!("{}p {how}", track.height),
         TrackKind::Video => how,
         kind => format!("{} {}", kind.as_str(), sanitize(&track.name)),
