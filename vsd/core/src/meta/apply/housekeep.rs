@@ -83,7 +83,7 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
             return Ok(true);
         }
     }
-    Ok(first_cleanup(tables)?.is_some())
+    Ok(first_cleanup(tables, AssetId::default())?.is_some())
 }
 
 /// Whether anything waits for cluster time to pass.
@@ -94,17 +94,24 @@ pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
     aging::has_entries(tables)
 }
 
-fn first_cleanup(tables: &dyn KvStore) -> Result<Option<(AssetId, CleanupCursor)>, TableError> {
-    let first = page::<Cleanup>(tables, &[Cleanup::TAG], None, 1)?;
-    Ok(first.into_iter().next())
+fn first_cleanup(tables: &dyn KvStore, from: AssetId) -> Result<Option<(AssetId, CleanupCursor)>, TableError> {
+    Ok(range::<Cleanup>(tables, &key::<Cleanup>(&from), &[Cleanup::TAG + 1], 1)?.pop())
 }
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn housekeep(&mut self, limit: u32) -> ApplyResult {
         let limit = limit.clamp(1, STEP_RECORDS_MAX);
         let mut records = 0;
-        while records < limit && (self.expire_one()? || self.cleanup_one()?) {
+        while records < limit && self.expire_one()? {
             records += 1;
+        }
+        // a scan from the start of the table would pass all deleted rows again
+        let mut from = AssetId::default();
+        while records < limit
+            && let Some((asset, cursor)) = first_cleanup(self.txn, from)?
+        {
+            self.cleanup_one(asset, &cursor)?;
+            (from, records) = (asset, records + 1);
         }
         Ok(Response::Housekept { records, more: is_housekeeping_due(self.txn)? })
     }
@@ -175,9 +182,8 @@ impl ApplyContext<'_, '_> {
         aging::insert(self.txn, kind, since, what);
     }
 
-    /// Checks the next part of the first asset to clean up, and ends its cleanup after the last one.
-    fn cleanup_one(&mut self) -> Result<bool, ApplyError> {
-        let Some((id, cursor)) = first_cleanup(self.txn)? else { return Ok(false) };
+    /// Checks the next part of an asset, and ends its cleanup after the last one.
+    fn cleanup_one(&mut self, id: AssetId, cursor: &CleanupCursor) -> Result<(), ApplyError> {
         let asset = self.view().asset(id)?;
         let whole = key::<Parts>(&id);
         let from = if cursor.0.is_empty() { whole.clone() } else { [cursor.0.as_slice(), &[0]].concat() };
@@ -187,21 +193,21 @@ impl ApplyContext<'_, '_> {
                 self.txn.delete::<Parts>(&part);
             }
             self.txn.put::<Cleanup>(&id, &CleanupCursor(key::<Parts>(&part)));
-            return Ok(true);
+            return Ok(());
         }
         let is_misplaced = asset.as_ref().is_some_and(AssetRecord::has_misplaced_replicas);
         if !is_misplaced && self.delete_first_row::<MisplacedRows>(id)? {
-            return Ok(true);
+            return Ok(());
         }
         let is_dead = asset.is_none_or(|asset| asset.state == AssetState::Dead);
         if is_dead && self.delete_first_row::<IndexPages>(id)? {
-            return Ok(true);
+            return Ok(());
         }
         self.txn.delete::<Cleanup>(&id);
         if is_dead {
             self.txn.delete::<Assets>(&id);
         }
-        Ok(true)
+        Ok(())
     }
 
     /// Returns whether the table had a row of the asset.
