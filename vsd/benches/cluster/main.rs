@@ -9,9 +9,9 @@
 //!
 //! An etcd put makes one 256-byte entry durable on a quorum. It is compared with:
 //! - `edit`: `Meta.EditVideo` of a 256-byte description, one video per client. This is the smallest public write with a
-//!   value. It answers with the whole video.
+//!   value. It does a linearizable read first, and answers with the whole video.
 //! - `commit`: the same command forwarded to the leader. This is one entry and no read, exactly like a put. The
-//!   difference to `edit` is the cost of that answer.
+//!   difference to `edit` is the cost of these.
 //!
 //! Linearizable reads compare `GetVideo` with a range of one 256-byte key; the `GetVideo` response is about four times
 //! larger. Neither side uses client sessions, since etcd does not deduplicate puts.

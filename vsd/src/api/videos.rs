@@ -230,16 +230,7 @@ impl Services {
             tags_set: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect::<BTreeMap<_, _>>(),
             tags_unset: request.unset_tags.into_iter().collect(),
         };
-        // a whole id needs no lookup, and the log checks the rest
-        let known = request
-            .video
-            .parse()
-            .ok()
-            .filter(|id| self.meta.local().view().video(*id).is_ok_and(|video| video.is_some()));
-        match known.filter(|_| !request.dry_run) {
-            Some(id) => self.changed_video(self.meta.propose_for(origin, edit(id)).await?, None).await,
-            None => self.change(origin, &request.video, edit, request.dry_run).await,
-        }
+        self.change(origin, &request.video, edit, request.dry_run).await
     }
 
     /// Proposes a change of one video and answers with the video after it, or before it when it is gone.
@@ -250,6 +241,7 @@ impl Services {
         command: impl FnOnce(VideoId) -> Command,
         dry_run: bool,
     ) -> Result<v1::Video, Failure> {
+        // also for a whole id: a node without a quorum has to refuse before the change is in a log (AVL-1)
         let (state, _) = self.state(v1::Consistency::Linearizable).await?;
         let (response, before) = match previous_response(&state.view(), origin)? {
             Some(response) => (response, None),
