@@ -12,6 +12,7 @@ use tracing::{debug, info};
 use vs_client::{
     cli::{self, ClientConfig, Origin, OutputFormat, ProgressWhen, Setting, flags::GLOBAL_HEADING},
     connect::{Client, ClientSession, FailoverClient, channel::call, failover::CallResponse},
+    read::video::VideoManifest,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -231,6 +232,11 @@ impl App {
         cli::resolve_video(&self.cluster, typed, self.connection.stale.value, self.call_timeout())
             .await
             .map_err(with_stale_hint)
+    }
+
+    /// The manifest of a video, by its id or by what [`Self::resolve_video`] returns.
+    pub(crate) async fn load_manifest(&self, video: &str) -> Result<VideoManifest, Failure> {
+        VideoManifest::load_from(&self.cluster, video, self.connection.stale.value, self.call_timeout()).await
     }
 
     /// What the answering node knows of the cluster.

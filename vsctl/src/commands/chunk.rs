@@ -5,10 +5,7 @@ use std::collections::HashSet;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{
-    cli::OutputFormat,
-    read::video::{TrackChunk, VideoManifest},
-};
+use vs_client::{cli::OutputFormat, read::video::TrackChunk};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
@@ -215,8 +212,7 @@ fn name(asset: AssetId, hash: Hash) -> v1::ChunkName {
 /// All chunks of a video in play order, track by track.
 async fn chunks_of(video: &str, app: &App) -> Result<(AssetId, Vec<TrackChunk>), Failure> {
     let name = app.resolve_video(video).await?;
-    let manifest =
-        VideoManifest::load_from(app.cluster(), &name, app.connection.stale.value, app.call_timeout()).await?;
+    let manifest = app.load_manifest(&name).await?;
     Ok((manifest.asset, manifest.chunks().await?))
 }
 

@@ -1,6 +1,6 @@
 //! `vsctl show --fragments`: the fragment index of a track.
 
-use vs_client::{connect::Client, read::video::VideoManifest};
+use vs_client::connect::Client;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     media::index::PAGE_SEGMENTS,
@@ -38,8 +38,7 @@ static FRAGMENTS: Schema = Schema {
 pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<Exit> {
     FRAGMENTS.check(&app.style)?;
     let video = app.resolve_video(video).await?;
-    let manifest =
-        VideoManifest::load_from(app.cluster(), &video, app.connection.stale.value, app.call_timeout()).await?;
+    let manifest = app.load_manifest(&video).await?;
     let track = manifest.track(track).filter(|track| track.kind.is_audio_or_video()).ok_or_else(|| {
         Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
             .hint(format!("list the tracks: `vsctl show {}`", manifest.id))

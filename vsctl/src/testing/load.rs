@@ -21,16 +21,9 @@ use vs_wire::v1;
 use super::{
     clips::TestVideos,
     oracle::{AcknowledgedVideo, Operation, OperationResult, Oracle},
+    upload::upload_test_video,
 };
-use crate::{
-    app::App,
-    commands::upload::{
-        files::Input,
-        limits::RateLimiter,
-        one_file::{TransferOptions, upload_file},
-        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-    },
-};
+use crate::{app::App, commands::upload::options::WaitUntil};
 
 /// The tag of all test videos; its value is the name of the lab.
 pub(crate) const TAG: &str = "lab";
@@ -114,26 +107,10 @@ impl LoadGenerator {
     /// Uploads a new video.
     pub(crate) async fn upload(&self) -> Result<(), Failure> {
         let path = self.clips.borrow_mut().next()?;
-        let transfer = TransferOptions {
-            options: VideoOptions {
-                title: Some(format!("lab {}", &self.name[..8])),
-                description: String::new(),
-                tags: vec![v1::Tag { key: TAG.to_owned(), value: self.name.clone() }],
-                keep_original: true,
-                redundancy: Redundancy::Auto,
-                on_duplicate: OnDuplicate::Error,
-            },
-            wait: WaitUntil::Stored,
-            limiter: RateLimiter::new(None),
-            resumable: false,
-            cluster: String::new(),
-            session: None,
-            roots: Vec::new(),
-        };
-        let (input, reporter) = (Input::File(path.clone(), Vec::new()), self.uploader.progress_reporter());
-        let uploaded =
-            tokio::time::timeout(UPLOAD_TIMEOUT, upload_file(&input, false, &transfer, &reporter, &self.uploader))
-                .await;
+        let title = format!("lab {}", &self.name[..8]);
+        let tag = v1::Tag { key: TAG.to_owned(), value: self.name.clone() };
+        let upload = upload_test_video(path.clone(), title, tag, WaitUntil::Stored, &self.uploader);
+        let uploaded = tokio::time::timeout(UPLOAD_TIMEOUT, upload).await;
         let _ = std::fs::remove_file(&path);
         let Ok(outcome) = uploaded else {
             self.record(Operation::Upload, OperationResult::Unknown);

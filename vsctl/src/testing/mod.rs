@@ -20,4 +20,5 @@ pub(crate) mod minority;
 pub(crate) mod oracle;
 pub(crate) mod report;
 pub(crate) mod schedule;
+pub(crate) mod upload;
 pub(crate) mod verdict;

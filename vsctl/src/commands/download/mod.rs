@@ -148,8 +148,8 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
 }
 
 async fn open_video(typed: &str, app: &App) -> Result<VideoReader, Failure> {
-    let (name, stale) = (app.resolve_video(typed).await?, app.connection.stale.value);
-    Ok(VideoReader::new(VideoManifest::load_from(app.cluster(), &name, stale, app.call_timeout()).await?, stale))
+    let name = app.resolve_video(typed).await?;
+    Ok(VideoReader::new(app.load_manifest(&name).await?, app.connection.stale.value))
 }
 
 async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &App) -> anyhow::Result<Exit> {

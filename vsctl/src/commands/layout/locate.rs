@@ -88,19 +88,16 @@ fn is_on_expected_nodes(chunk: &ChunkLocation) -> bool {
 
 /// The manifest of a video, and for the prefix of a hash the chunks that have it.
 async fn resolve_target(what: &str, app: &App) -> Result<(VideoManifest, Option<HashSet<Hash>>), Failure> {
-    let load = async |name: &str| {
-        VideoManifest::load_from(app.cluster(), name, app.connection.stale.value, app.call_timeout()).await
-    };
     if chunk::is_hash_prefix(what) {
         let held = find_on_all_nodes(what, app).await?;
         if let Some((asset, hashes)) = held.into_iter().next() {
-            return Ok((load(&find_video_of_asset(asset, app).await?).await?, Some(hashes)));
+            return Ok((app.load_manifest(&find_video_of_asset(asset, app).await?).await?, Some(hashes)));
         }
         if what.len() > chunk::PREFIX_MIN {
             return Err(Failure::new(ErrorCode::NotFound, format!("no node that answers has a chunk `{what}`")));
         }
     }
-    Ok((load(&app.resolve_video(what).await?).await?, None))
+    Ok((app.load_manifest(&app.resolve_video(what).await?).await?, None))
 }
 
 /// Chunks by asset whose hash starts with `prefix`, on all nodes that answer.

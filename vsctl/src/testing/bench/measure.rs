@@ -30,15 +30,10 @@ use crate::{
     app::App,
     commands::{
         ls::{all_videos, filter::Filter},
-        upload::{
-            files::Input,
-            limits::RateLimiter,
-            one_file::{TransferOptions, upload_file},
-            options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        },
+        upload::options::WaitUntil,
     },
     output::human::{number, text},
-    testing::{clips::TestVideos, cluster::Cluster, failover::failover_time},
+    testing::{clips::TestVideos, cluster::Cluster, failover::failover_time, upload::upload_test_video},
 };
 
 /// Calls for one percentile.
@@ -113,25 +108,8 @@ impl Bench<'_> {
 
     /// Returns the id of the video.
     async fn upload(&self, client: &App, path: PathBuf) -> Result<String, Failure> {
-        let options = VideoOptions {
-            title: Some("vsctl bench".to_owned()),
-            description: String::new(),
-            tags: vec![vs_wire::parse_tag(&self.tag)],
-            keep_original: true,
-            redundancy: Redundancy::Auto,
-            on_duplicate: OnDuplicate::Error,
-        };
-        let transfer = TransferOptions {
-            options,
-            wait: WaitUntil::Ready,
-            limiter: RateLimiter::new(None),
-            resumable: false,
-            cluster: String::new(),
-            session: None,
-            roots: Vec::new(),
-        };
-        let outcome =
-            upload_file(&Input::File(path, Vec::new()), false, &transfer, &client.progress_reporter(), client).await;
+        let tag = vs_wire::parse_tag(&self.tag);
+        let outcome = upload_test_video(path, "vsctl bench".to_owned(), tag, WaitUntil::Ready, client).await;
         outcome.failure.map_or(Ok(outcome.session.unwrap_or_default().video), Err)
     }
 

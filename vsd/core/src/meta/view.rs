@@ -213,14 +213,7 @@ impl<'a> View<'a> {
 
     /// The manifest head of a live asset.
     pub fn head(&self, id: AssetId) -> Read<Option<ManifestHead>> {
-        let live = self.asset(id)?.filter(|asset| asset.state == AssetState::Live);
-        Ok(live.map(|asset| ManifestHead {
-            asset: asset.id,
-            version: asset.version,
-            scheme: asset.scheme,
-            placement_epoch: asset.placement_epoch,
-            tracks: asset.tracks,
-        }))
+        Ok(self.asset(id)?.and_then(AssetRecord::into_head))
     }
 
     /// An encoded part.
@@ -233,6 +226,19 @@ impl<'a> View<'a> {
         no: u32,
     ) -> Read<Option<Vec<u8>>> {
         Ok(load::<Parts>(self.tables, &(asset, version, ballot, track.to_owned(), no))?.map(|part| part.0))
+    }
+
+    /// A part of a track, if it is stored with the hash that the track names.
+    pub(crate) fn verified_part(
+        &self,
+        asset: AssetId,
+        version: Version,
+        track: &Track,
+        no: usize,
+    ) -> Read<Option<Part>> {
+        let stored = self.part(asset, version, track.ballot, &track.name, u32::try_from(no).unwrap_or(u32::MAX))?;
+        let named = stored.filter(|bytes| track.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
+        Ok(named.and_then(|bytes| Part::decode(&bytes).ok()))
     }
 
     /// A page of a track's fragment index.
@@ -255,12 +261,9 @@ impl<'a> View<'a> {
     /// are damaged.
     pub fn parts_of<'b>(&self, asset: &'b AssetRecord) -> impl Iterator<Item = Read<Part>> + use<'a, 'b> {
         let view = *self;
-        let numbered = |track: &'b Track| (0..).zip(&track.parts).map(move |(no, named)| (track, no, named.hash));
-        asset.tracks.iter().flat_map(numbered).map(move |(track, no, hash)| {
-            let stored = view.part(asset.id, asset.version, track.ballot, &track.name, no)?;
-            let named = stored.filter(|bytes| Hash::of(bytes) == hash);
-            let part = named.and_then(|bytes| Part::decode(&bytes).ok());
-            part.ok_or_else(|| {
+        let numbered = |track: &'b Track| (0..track.parts.len()).map(move |no| (track, no));
+        asset.tracks.iter().flat_map(numbered).map(move |(track, no)| {
+            view.verified_part(asset.id, asset.version, track, no)?.ok_or_else(|| {
                 TableError::Read(format!("part {no} of track {} of {} is missing", track.name, asset.id))
             })
         })

@@ -81,8 +81,8 @@ fn next_assets(node: &impl NodeHost, after: Option<AssetId>) -> Option<Vec<Asset
 async fn index_asset(node: &impl NodeHost, asset: AssetId) -> Result<bool, Unavailable> {
     let record = node.local_state().view().asset(asset)?;
     let Some(record) = record.filter(|record| record.state != AssetState::Dead) else { return Ok(true) };
-    let head = node.local_state().view().head(asset)?;
-    let Some(head) = head.filter(|_| record.is_finished() && !record.damaged) else { return Ok(false) };
+    let is_readable = record.is_finished() && !record.damaged;
+    let Some(head) = record.into_head().filter(|_| is_readable) else { return Ok(false) };
     for track in &head.tracks {
         let missing = node.local_state().view().missing_index_pages(asset, track)?;
         for no in missing {

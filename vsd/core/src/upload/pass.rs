@@ -41,7 +41,7 @@ pub(crate) struct MadeTrack {
     pub(crate) index: Vec<Vec<FragmentRef>>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct PassOutcome {
     pub(crate) made: Vec<MadeTrack>,
     pub(crate) failed: Vec<(TrackPlan, TrackError)>,

@@ -3,7 +3,6 @@
 use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     id::NodeId,
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
@@ -30,10 +29,7 @@ impl StoredPart {
     ) -> Result<Self, Unavailable> {
         let state = node.linearizable_state().await?;
         let view = state.view();
-        let stored =
-            view.part(head.asset, head.version, track.ballot, &track.name, u32::try_from(no).unwrap_or(u32::MAX))?;
-        let named = stored.filter(|bytes| track.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
-        let part = named.and_then(|bytes| Part::decode(&bytes).ok()).ok_or_else(|| {
+        let part = view.verified_part(head.asset, head.version, track, no)?.ok_or_else(|| {
             Unavailable(Failure::new(
                 ErrorCode::Internal,
                 format!("manifest part {no} of track {} is missing", track.name),

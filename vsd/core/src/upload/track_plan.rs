@@ -9,7 +9,10 @@ use vs_core::{
     media::picture::Hdr,
 };
 
-use crate::meta::table::assets::{SourceInfo, SourceStream};
+use crate::meta::{
+    apply::publish::SOURCE_TEXT_CHARS_MAX,
+    table::assets::{SourceInfo, SourceStream},
+};
 
 /// The longest accepted side of a picture, in pixels.
 pub const FRAME_SIDE_MAX: u32 = 16_384;
@@ -17,7 +20,6 @@ pub const FRAME_SIDE_MAX: u32 = 16_384;
 const STREAMS_MAX: usize = 200;
 /// A file may be this much shorter than its header says, and count as whole.
 const MISSING_US_IGNORED: u64 = 500_000;
-const NOTE_CHARS_MAX: usize = 500;
 const CHANNELS_MAX: u32 = 32;
 /// A week. Longer durations in a header are ignored.
 const DURATION_S_MAX: f64 = 7.0 * 86_400.0;
@@ -77,7 +79,7 @@ impl MediaPlan {
     /// Records what has become of a stream.
     pub(crate) fn set_note(&mut self, stream: usize, note: &str) {
         if let Some(stream) = self.source.streams.get_mut(stream) {
-            stream.note = Some(note.chars().take(NOTE_CHARS_MAX).collect());
+            stream.note = Some(note.chars().take(SOURCE_TEXT_CHARS_MAX).collect());
         }
     }
 
@@ -92,9 +94,10 @@ impl MediaPlan {
         if self.is_container(INDEXED) && !had_read_errors {
             return;
         }
-        self.source.missing_us =
-            Some(self.announced_us.saturating_sub(end_us)).filter(|missing| *missing > MISSING_US_IGNORED);
-        let is_damaged = self.source.missing_us.take_if(|_| !has_field).is_some() || self.is_container(INDEXED);
+        let missing_us = self.announced_us.saturating_sub(end_us);
+        let is_cut_off = missing_us > MISSING_US_IGNORED;
+        self.source.missing_us = (is_cut_off && has_field).then_some(missing_us);
+        let is_damaged = is_cut_off || self.is_container(INDEXED);
         if is_damaged
             && self.source.missing_us.is_none()
             && let Some(first) = self.tracks.first()

@@ -19,7 +19,7 @@ use crate::meta::table::{
 };
 
 /// Longest text in a description of the source, in characters.
-const SOURCE_TEXT_CHARS_MAX: usize = 500;
+pub(crate) const SOURCE_TEXT_CHARS_MAX: usize = 500;
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn original_stored(

@@ -12,7 +12,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, UploadId, Version},
     layout::Scheme,
-    manifest::Track,
+    manifest::{ManifestHead, Track},
 };
 
 use super::{
@@ -159,6 +159,17 @@ pub struct AssetRecord {
 }
 
 impl AssetRecord {
+    /// The head of its manifest, if it is live.
+    pub(crate) fn into_head(self) -> Option<ManifestHead> {
+        (self.state == AssetState::Live).then_some(ManifestHead {
+            asset: self.id,
+            version: self.version,
+            scheme: self.scheme,
+            placement_epoch: self.placement_epoch,
+            tracks: self.tracks,
+        })
+    }
+
     /// Whether any replica is missing or on a handoff node.
     #[must_use]
     pub fn has_misplaced_replicas(&self) -> bool {

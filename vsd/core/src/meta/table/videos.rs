@@ -160,17 +160,17 @@ fn name_hash(name: &str) -> Hash {
 
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
-    let has_same_keys = |old: VideoRecord| {
+    let has_same_keys = |old: &VideoRecord| {
         (old.position(), old.asset, &old.title, &old.file_name)
             == (video.position(), video.asset, &video.title, &video.file_name)
     };
-    if txn.load::<Videos>(&video.id)?.is_some_and(has_same_keys)
-        && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches()
-    {
-        txn.put::<Videos>(&video.id, video);
-        return Ok(());
+    if let Some(old) = txn.load::<Videos>(&video.id)? {
+        if has_same_keys(&old) && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches() {
+            txn.put::<Videos>(&video.id, video);
+            return Ok(());
+        }
+        remove_record(txn, &old)?;
     }
-    remove(txn, video.id)?;
     txn.put::<Videos>(&video.id, video);
     txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());
     txn.put::<ByAsset>(&(video.asset, video.id), &());
@@ -181,14 +181,16 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
 }
 
 pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
-    if let Some(old) = txn.load::<Videos>(&id)? {
-        txn.delete::<Videos>(&id);
-        txn.delete::<ByTitle>(&(name_hash(&old.title), id));
-        txn.delete::<ByAsset>(&(old.asset, id));
-        if updates_age_index(txn)? {
-            txn.delete::<ByAge>(&old.position().key());
-            old.file_names().for_each(|name| txn.delete::<ByFileName>(&(name_hash(name), id)));
-        }
+    txn.load::<Videos>(&id)?.map_or(Ok(()), |video| remove_record(txn, &video))
+}
+
+fn remove_record(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
+    txn.delete::<Videos>(&video.id);
+    txn.delete::<ByTitle>(&(name_hash(&video.title), video.id));
+    txn.delete::<ByAsset>(&(video.asset, video.id));
+    if updates_age_index(txn)? {
+        txn.delete::<ByAge>(&video.position().key());
+        video.file_names().for_each(|name| txn.delete::<ByFileName>(&(name_hash(name), video.id)));
     }
     Ok(())
 }
