@@ -13,6 +13,7 @@ use std::{
     io::{self, ErrorKind, Read},
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
+    sync::{Arc, LazyLock},
 };
 
 use bytes::Bytes;
@@ -23,7 +24,7 @@ use vs_core::{
     hash::{Hash, Hasher},
     id::UploadId,
 };
-use vsd_core::upload::sidecar::Sidecar;
+use vsd_core::{storage::pool::BufferPool, upload::sidecar::Sidecar};
 
 /// Bytes written between two syncs.
 pub(crate) const SYNC_BYTES: u64 = 32 << 20;
@@ -179,9 +180,10 @@ impl SpoolFile {
 
 /// Reads bytes of a spooled upload.
 pub(crate) fn read(path: &Path, at: u64, bytes: usize) -> io::Result<Bytes> {
-    let mut read = vec![0; bytes];
-    File::open(path)?.read_exact_at(&mut read, at)?;
-    Ok(read.into())
+    static BUFFERS: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
+    let mut read = BUFFERS.take(bytes);
+    File::open(path)?.read_exact_at(read.as_mut(), at)?;
+    Ok(read.freeze())
 }
 
 /// Runs file work off the threads that serve tasks.

@@ -27,7 +27,7 @@ pub(crate) mod fsck;
 pub(crate) mod index;
 pub(crate) mod inspect;
 pub(crate) mod op;
-pub(crate) mod pool;
+pub mod pool;
 pub(crate) mod reader;
 pub(crate) mod recovery;
 pub(crate) mod scan;

@@ -2,7 +2,10 @@
 //!
 //! A new buffer of 2 MiB costs a page fault for every 4 KiB, about as much as reading it from the page cache.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::{
+    ops::Range,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 use bytes::Bytes;
 
@@ -11,43 +14,50 @@ const KEPT_BYTES_MIN: usize = 64 << 10;
 /// The most memory that is kept.
 const IDLE_BYTES_MAX: usize = 64 << 20;
 
+const PAGE_BYTES: usize = 4096;
+
 /// Shared by all readers of a directory.
 #[derive(Debug, Default)]
-pub(crate) struct BufferPool(Mutex<Vec<Vec<u8>>>);
+pub struct BufferPool(Mutex<Vec<Vec<u8>>>);
 
 /// Returned to the pool with its last reference.
 #[derive(Debug)]
-pub(crate) struct PooledBuffer {
+pub struct PooledBuffer {
     bytes: Vec<u8>,
-    length: usize,
+    used: Range<usize>,
     pool: Arc<BufferPool>,
 }
 
 impl BufferPool {
     /// A buffer of `length` bytes with old contents.
-    pub(crate) fn take(self: &Arc<Self>, length: usize) -> PooledBuffer {
+    pub fn take(self: &Arc<Self>, length: usize) -> PooledBuffer {
         // few sizes, so that buffers can be reused; pages past the length are never touched
-        let size = length.next_power_of_two();
+        let size = (length + PAGE_BYTES).next_power_of_two();
         let mut idle = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let fitting = idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));
         drop(idle);
-        PooledBuffer { bytes: fitting.unwrap_or_else(|| vec![0; size]), length, pool: Arc::clone(self) }
+        let bytes = fitting.unwrap_or_else(|| vec![0; size]);
+        // malloc gives 16 bytes past a page boundary, to which AMD's Zen 3 and 4 copy from the page cache many times slower
+        let start = bytes.as_ptr().align_offset(PAGE_BYTES) % PAGE_BYTES;
+        PooledBuffer { bytes, used: start..start + length, pool: Arc::clone(self) }
+    }
+}
+
+impl AsMut<[u8]> for PooledBuffer {
+    fn as_mut(&mut self) -> &mut [u8] {
+        &mut self.bytes[self.used.clone()]
     }
 }
 
 impl PooledBuffer {
-    pub(crate) fn as_mut(&mut self) -> &mut [u8] {
-        &mut self.bytes[..self.length]
-    }
-
-    pub(crate) fn freeze(self) -> Bytes {
+    pub fn freeze(self) -> Bytes {
         Bytes::from_owner(self)
     }
 }
 
 impl AsRef<[u8]> for PooledBuffer {
     fn as_ref(&self) -> &[u8] {
-        &self.bytes[..self.length]
+        &self.bytes[self.used.clone()]
     }
 }
 
