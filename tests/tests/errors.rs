@@ -142,7 +142,7 @@ fn invalid_command_lines_are_errors() {
     ] {
         tools.vsctl(args).fails(2, "VS-E0201");
     }
-    tools.vsctl(&["upload", text(&file), "--renditions", "auto"]).fails(13, "VS-E1301");
+    tools.vsctl(&["upload", text(&file), "--renditions", "4k"]).fails(2, "VS-E0201");
     for args in [&["x", "--no-clock"][..], &["x", "--mem", "1MiB"], &["x", "--start", "soon"], &["x", "-O", "-"]] {
         tools.vsplay(args).fails(2, "VS-E0201");
     }

@@ -15,6 +15,8 @@ const LAYERS: &[(&str, &[&str])] = &[
             "testing",
             "catalog",
             "repair",
+            "encode",
+            "stream",
             "upload",
             "maintenance",
             "gc",
@@ -32,6 +34,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "cli",
             "commands",
+            "gateway",
             "api",
             "join",
             "repair",
@@ -50,7 +53,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsctl/src", &["cli", "testing", "commands", "help", "completion", "tables", "app", "output"]),
     ("vsplay/src", &["ui", "playback", "decode", "tracks", "args"]),
-    ("proto/client/src", &["cli", "read", "testing", "connect"]),
+    ("proto/client/src", &["cli", "json", "read", "testing", "connect"]),
 ];
 /// Crates without folders of their own: only circles are looked for.
 const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src"];

@@ -51,7 +51,8 @@ const COLUMNS_MAX: usize = 132;
 /// Longest function, from its first line to its last.
 const FUNCTION_LINES_MAX: usize = 100;
 /// Files that a program wrote.
-const GENERATED: &[&str] = &["proto/wire/src/generated/", "man/", "completions/", "Cargo.lock"];
+const GENERATED: &[&str] =
+    &["proto/wire/src/generated/", "man/", "completions/", "Cargo.lock", "vsd/src/gateway/assets/hls."];
 
 /// The workspace's packages with the names of all that they depend on, for whatever purpose.
 fn packages() -> BTreeMap<String, (BTreeSet<String>, BTreeSet<String>)> {

@@ -8,7 +8,7 @@ use crate::{
     app::{App, GLOBAL_ENV_VARS, GlobalArgs},
     commands::{
         about, chunk, cluster, config, context, download, job, layout, ls, maintenance, node, rebalance, redundancy,
-        repair, settings, shortcuts, show, space, status,
+        repair, settings, shortcuts, show, space, status, track,
         upload::{self, session},
         video,
     },
@@ -65,6 +65,8 @@ pub(crate) enum Commands {
     #[command(subcommand)]
     Video(video::VideoCommand),
     #[command(subcommand)]
+    Track(track::TrackCommand),
+    #[command(subcommand)]
     Session(session::SessionCommand),
     #[command(subcommand)]
     Chunk(chunk::ChunkCommand),
@@ -115,6 +117,7 @@ impl Commands {
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
+            Self::Track(command) => command.waits(),
             Self::Cluster(cluster::ClusterCommand::Watch(_)) | Self::Job(job::JobCommand::Watch(_)) => true,
             Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
             _ => false,
@@ -142,6 +145,7 @@ impl Commands {
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
             Self::Video(command) => video::run(command, app).await,
+            Self::Track(command) => track::run(command, app).await,
             Self::Session(command) => session::run(command, app).await,
             Self::Chunk(command) => chunk::run(command, app).await,
             Self::Node(command) => node::run(command, app).await,

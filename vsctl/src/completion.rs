@@ -18,14 +18,13 @@ use vs_client::{
         flags::{CommonArgs, Program},
     },
     connect::Client,
+    json::video::{STATUSES, session_state_name},
 };
 use vs_core::{
     id::{JobId, NodeId},
     text::sanitize,
 };
 use vs_wire::v1::{self, VideoStatus};
-
-use crate::tables::video::{STATUSES, session_state_name};
 
 /// A list should appear within 300 ms of the key, and starting the process takes the rest.
 const BUDGET: Duration = Duration::from_millis(250);

@@ -12,8 +12,20 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("Repair and redundancy", &["repair", "scrub", "rebalance", "redundancy", "job"]),
 ];
 /// Commands that the overview only names.
-const MORE: &[&str] =
-    &["video", "chunk", "layout", "compact", "bench", "lab", "config", "completions", "man", "version", "help"];
+const MORE: &[&str] = &[
+    "video",
+    "track",
+    "chunk",
+    "layout",
+    "compact",
+    "bench",
+    "lab",
+    "config",
+    "completions",
+    "man",
+    "version",
+    "help",
+];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view", "stream"], "vsplay ID"),

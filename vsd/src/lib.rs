@@ -10,6 +10,7 @@ pub mod cli;
 mod cluster;
 mod commands;
 pub mod config;
+mod gateway;
 mod gc;
 mod join;
 mod maintenance;

@@ -7,5 +7,6 @@
 
 pub mod cli;
 pub mod connect;
+pub mod json;
 pub mod read;
 pub mod testing;

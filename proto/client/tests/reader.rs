@@ -221,6 +221,17 @@ impl Meta for Metadata {
         Err(Status::unimplemented("not needed here"))
     }
 
+    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn remove_track(
+        &self,
+        _: Request<v1::RemoveTrackRequest>,
+    ) -> Result<Response<v1::RemoveTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Answer<v1::GetPartResponse> {
         let (state, request) = (self.state(), request.into_inner());
         let is_there = request.version == state.version && !state.gone.contains(&request.no);

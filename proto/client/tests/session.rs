@@ -212,6 +212,17 @@ impl Meta for Node {
         Err(Status::unimplemented("not needed here"))
     }
 
+    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn remove_track(
+        &self,
+        _: Request<v1::RemoveTrackRequest>,
+    ) -> Result<Response<v1::RemoveTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
     async fn get_part(&self, _: Request<v1::GetPartRequest>) -> Result<Response<v1::GetPartResponse>, Status> {
         unused()
     }

@@ -73,7 +73,8 @@ impl ReplicaLoss<'_> {
         let Ok(Some(asset)) = self.view.asset(id) else {
             return self.view.asset_id_state(id) == Ok(AssetIdState::Dead);
         };
-        let written = PendingVersion { version: asset.version, scheme: asset.scheme, epoch: asset.placement_epoch };
+        let written =
+            PendingVersion { lease: None, version: asset.version, scheme: asset.scheme, epoch: asset.placement_epoch };
         match asset.state {
             AssetState::Dead => true,
             AssetState::Open => self.may_degrade(&asset, written, degraded),

@@ -8,7 +8,13 @@ use std::{
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::{Client, follow::watch_cluster};
+use vs_client::{
+    connect::{Client, follow::watch_cluster},
+    json::{
+        cluster::{ClusterRow, MemberRow, fault_tolerance},
+        values::node_name,
+    },
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -25,12 +31,9 @@ use crate::{
         schema::{Schema, keys, row},
         style::{CLEAR, Style},
     },
-    tables::{
-        cluster::{
-            CLUSTER, ClusterRow, MEMBERS, MEMBERSHIPS, MemberRow, MembershipRow, REPLICAS, ReplicaRow, SNAPSHOTS,
-            SnapshotRow, TRANSFERS, TransferRow, fault_tolerance,
-        },
-        values::node_name,
+    tables::cluster::{
+        CLUSTER, MEMBERS, MEMBERSHIPS, MembershipRow, REPLICAS, ReplicaRow, SNAPSHOTS, SnapshotRow, TRANSFERS,
+        TransferRow,
     },
 };
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{cli::OutputFormat, connect::Client};
+use vs_client::{cli::OutputFormat, connect::Client, json::cluster::JobRow};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
@@ -25,7 +25,7 @@ use crate::{
         style::Style,
     },
     tables::{
-        job::{JOB_EVENTS, JOBS, JobEventRow, JobRow, show_progress},
+        job::{JOB_EVENTS, JOBS, JobEventRow, show_progress},
         maintenance::show_rate,
         node::MoveStats,
     },

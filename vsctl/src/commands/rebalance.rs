@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::connect::Client;
+use vs_client::{connect::Client, json::cluster::RebalanceRow};
 use vs_core::{
     error::{Exit, Failure},
     text::sanitize,
@@ -18,7 +18,7 @@ use crate::{
         style::Style,
     },
     tables::{
-        job::{REBALANCE, RebalanceRow, current_work_lines},
+        job::{REBALANCE, current_work_lines},
         plan::REBALANCE_PLAN,
     },
 };

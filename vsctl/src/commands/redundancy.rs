@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{cli::OutputFormat, connect::Client};
+use vs_client::{cli::OutputFormat, connect::Client, json::video::RedundancyRow};
 use vs_core::{
     error::{Exit, Failure},
     layout::Scheme,
@@ -19,7 +19,7 @@ use crate::{
     completion,
     output::{self, human},
     tables::{
-        redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES, RedundancyRow},
+        redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES},
         video::short_id,
     },
 };

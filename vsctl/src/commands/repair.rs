@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::connect::Client;
+use vs_client::{connect::Client, json::cluster::RepairRow};
 use vs_core::{error::Exit, text::sanitize};
 use vs_wire::v1::{self, RepairAction};
 
@@ -13,7 +13,7 @@ use crate::{
         human::{self, number, text},
         style::Style,
     },
-    tables::job::{REPAIR, RepairRow, current_work_lines},
+    tables::job::{REPAIR, current_work_lines},
 };
 
 const AFTER_HELP: &str = "\

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::Subcommand;
 use clap_complete::ArgValueCompleter;
+use vs_client::json::video::tag_text;
 use vs_core::error::Exit;
 
 use super::{
@@ -17,7 +18,6 @@ use crate::{
         self,
         schema::{Column, Schema, keys, row},
     },
-    tables::video::tag_text,
 };
 
 #[derive(Debug, Subcommand)]

@@ -2,9 +2,12 @@
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use serde::Serialize;
-use serde_json::{Map, Value};
-use vs_client::{cli::OutputFormat, connect::Client};
+use serde_json::Value;
+use vs_client::{
+    cli::OutputFormat,
+    connect::Client,
+    json::{values::non_empty, video::VideoDetailRow},
+};
 use vs_core::error::Exit;
 use vs_wire::v1;
 
@@ -14,14 +17,11 @@ use crate::{
     completion,
     output::{
         self,
-        human::{self, number, text, timestamp},
-        schema::{Schema, keys, row},
+        human::{self, number, text},
+        schema::{Schema, keys},
         style::Style,
     },
-    tables::{
-        values::non_empty,
-        video::{MediaSummary, VIDEOS, VideoSummary, show_tags, tag_map, truncation_note},
-    },
+    tables::video::{VIDEOS, show_tags, truncation_note},
 };
 
 const AFTER_HELP: &str = "\
@@ -41,110 +41,7 @@ pub(crate) struct ShowArgs {
     fragments: Option<String>,
 }
 
-row! {
-    struct VideoDetailRow(detail: &v1::VideoDetail, video: v1::Video) {
-        #[serde(flatten)]
-        summary: VideoSummary = VideoSummary::new(&video),
-        tracks: Vec<TrackRow> = detail.tracks.iter().map(TrackRow::new).collect(),
-        description: String = video.description.clone(),
-        tags: Map<String, Value> = tag_map(&video.tags),
-        file_name: String = video.file_name.clone(),
-        revision: u64 = video.revision,
-        note: Option<String> = non_empty(&video.note),
-        purge_at: Option<String> = timestamp(video.purge_at_ms),
-        asset: u64 = video.asset,
-        sha256: Option<String> = hash_text(&detail.sha256),
-        source: Option<SourceRow> = detail.source.as_ref().map(SourceRow::new),
-        redundancy: Option<ChunkHealthRow> = detail.redundancy.as_ref().map(ChunkHealthRow::new),
-        #[serde(flatten)]
-        media: MediaSummary = MediaSummary::new(&video),
-        file_modified_at: Option<String> = timestamp(video.file_modified_ms),
-    }
-}
-
 static VIDEO: Schema = Schema { id: "id", keys: keys::<VideoDetailRow>, columns: VIDEOS.columns };
-
-fn hash_text(bytes: &[u8]) -> Option<String> {
-    vs_wire::hash_from_wire(bytes).ok().map(|hash| hash.to_string())
-}
-
-/// Numbers of a track or stream that depend on its kind.
-#[derive(Clone, Debug, Serialize)]
-#[serde(untagged)]
-enum MediaNumbers {
-    Video { width: u32, height: u32, fps_milli: u32 },
-    Audio { sample_rate: u32, channels: u32 },
-    Other {},
-}
-
-impl Default for MediaNumbers {
-    fn default() -> Self {
-        Self::Other {}
-    }
-}
-
-/// Tracks and streams are two messages with these fields in common.
-macro_rules! media_numbers {
-    ($media:expr) => {
-        match $media.kind.as_str() {
-            "video" => MediaNumbers::Video { width: $media.width, height: $media.height, fps_milli: $media.fps_milli },
-            "audio" => MediaNumbers::Audio { sample_rate: $media.sample_rate, channels: $media.channels },
-            _ => MediaNumbers::Other {},
-        }
-    };
-}
-
-row! {
-    struct TrackRow(track: &v1::TrackInfo) {
-        name: String = track.name.clone(),
-        kind: String = track.kind.clone(),
-        codec: String = track.codec.clone(),
-        language: Option<String> = non_empty(&track.language),
-        transcoded_from: Option<String> = non_empty(&track.transcoded_from),
-        bitrate_bps: u64 = track.bitrate_bps,
-        duration_ms: u64 = track.duration_ms,
-        bytes: u64 = track.bytes,
-        segments: u32 = track.segments,
-        chunks: u64 = track.chunks,
-        sha256: Option<String> = hash_text(&track.sha256),
-        hdr: Option<String> = non_empty(&track.hdr),
-        #[serde(flatten)]
-        numbers: MediaNumbers = media_numbers!(track),
-    }
-}
-
-row! {
-    /// The uploaded file.
-    struct SourceRow(source: &v1::Source) {
-        container: String = source.container.clone(),
-        duration_ms: u64 = source.duration_ms,
-        bytes: u64 = source.bytes,
-        streams: Vec<StreamRow> = source.streams.iter().map(StreamRow::new).collect(),
-    }
-}
-
-row! {
-    struct StreamRow(stream: &v1::SourceStream) {
-        kind: String = stream.kind.clone(),
-        codec: String = stream.codec.clone(),
-        language: Option<String> = non_empty(&stream.language),
-        note: Option<String> = non_empty(&stream.note),
-        #[serde(flatten)]
-        numbers: MediaNumbers = media_numbers!(stream),
-    }
-}
-
-row! {
-    /// How many chunks of the video have all their replicas, and how many lack some or are lost.
-    struct ChunkHealthRow(redundancy: &v1::Redundancy) {
-        healthy: u64 = redundancy.healthy,
-        degraded: u64 = redundancy.degraded,
-        missing: u64 = redundancy.missing,
-        note: Option<String> = non_empty(&redundancy.note),
-        stand_ins: u64 = redundancy.stand_ins,
-        owed: u64 = redundancy.owed,
-    }
-}
 
 pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     if let Some(track) = &args.fragments {

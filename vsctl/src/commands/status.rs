@@ -4,7 +4,13 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Map, Value};
-use vs_client::cli::complete_hint;
+use vs_client::{
+    cli::complete_hint,
+    json::{
+        cluster::{ClusterRow, NodeRow, fault_tolerance},
+        video::status_names,
+    },
+};
 use vs_core::{error::Exit, id::NodeId, text::sanitize, unit::human_duration};
 use vs_wire::v1;
 
@@ -20,11 +26,7 @@ use crate::{
         schema::{Schema, keys, row},
         style::Style,
     },
-    tables::{
-        cluster::{ClusterRow, fault_tolerance},
-        node::{NODES, NodeRow},
-        video::{self, short_id},
-    },
+    tables::{node::NODES, video::short_id},
 };
 
 const AFTER_HELP: &str = "\
@@ -64,7 +66,7 @@ row! {
 /// The number of videos in each status.
 fn count_videos(answer: &v1::StatusResponse) -> Map<String, Value> {
     let count = |name: &str| answer.videos_by_status.get(name).copied().unwrap_or(0);
-    video::status_names().map(|name| (name.to_owned(), count(name).into())).collect()
+    status_names().map(|name| (name.to_owned(), count(name).into())).collect()
 }
 
 static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, columns: &[] };

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::Client;
+use vs_client::{connect::Client, json::video::VideoRow};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
@@ -14,7 +14,7 @@ use crate::{
     app::{App, exit_for_batch},
     completion,
     output::{self, human},
-    tables::video::{VIDEOS, VideoRow, short_id},
+    tables::video::{VIDEOS, short_id},
 };
 
 const AFTER_HELP: &str = "\

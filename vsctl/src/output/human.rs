@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
+pub(crate) use vs_client::json::values::{time_ms, timestamp};
 pub(crate) use vs_core::text::{shell_quote, shell_quote_path};
 use vs_core::{
     text::sanitize,
@@ -38,12 +39,6 @@ pub(crate) fn when(style: &Style, at_ms: u64) -> String {
         Some(span) => format!("in {span}"),
         None => "now".to_owned(),
     }
-}
-
-/// A time for programs: `2026-11-21T08:20:00Z`, with milliseconds if there are any. None for 0, which means unknown.
-pub(crate) fn timestamp(at_ms: impl Into<Option<u64>>) -> Option<String> {
-    let at_ms = at_ms.into().filter(|at_ms| *at_ms > 0)?;
-    Some(jiff::Timestamp::from_millisecond(i64::try_from(at_ms).ok()?).ok()?.to_string())
 }
 
 /// `9m56s`; nothing for 0.
@@ -88,12 +83,6 @@ pub(crate) fn comma_separated(row: &Value, key: &str) -> String {
 /// The size of a key.
 pub(crate) fn bytes_or_nothing(row: &Value, key: &str, style: &Style) -> String {
     row[key].as_u64().map_or_else(|| NOTHING.to_owned(), |size| bytes(style, size))
-}
-
-/// The time of a key in milliseconds since 1970.
-pub(crate) fn time_ms(row: &Value, key: &str) -> Option<u64> {
-    let at: jiff::Timestamp = row.get(key)?.as_str()?.parse().ok()?;
-    u64::try_from(at.as_millisecond()).ok()
 }
 
 /// The time of a key, as [`when`] shows it.

@@ -2,29 +2,10 @@
 
 use serde::Serialize;
 use serde_json::Value;
+pub(crate) use vs_client::json::values::{keys, row};
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{human, style::Style};
-
-/// Defines a row: each JSON key with its type and its value. `new` makes a row from the parameters.
-macro_rules! row {
-    ($(#[$doc:meta])* $vis:vis struct $name:ident($($parameter:ident: $source:ty),*) {
-        $($(#[$attribute:meta])* $key_vis:vis $key:ident: $type:ty = $value:expr,)*
-    }) => {
-        $(#[$doc])*
-        #[derive(Clone, Debug, Default, serde::Serialize)]
-        $vis struct $name {
-            $($(#[$attribute])* $key_vis $key: $type,)*
-        }
-
-        impl $name {
-            $vis fn new($($parameter: $source),*) -> Self {
-                Self { $($key: $value,)* }
-            }
-        }
-    };
-}
-pub(crate) use row;
 
 /// What a list holds.
 #[derive(Debug)]
@@ -34,14 +15,6 @@ pub(crate) struct Schema {
     /// Every key of a row, in order: the columns of CSV, and the choices for `--columns`.
     pub(crate) keys: fn() -> Vec<String>,
     pub(crate) columns: &'static [Column],
-}
-
-/// The keys of a row that always has all of them.
-pub(crate) fn keys<T: Serialize + Default>() -> Vec<String> {
-    match serde_json::to_value(T::default()) {
-        Ok(Value::Object(row)) => row.into_iter().map(|(key, _)| key).collect(),
-        _ => Vec::new(),
-    }
 }
 
 /// The same, for a row that may have one more key at its end.

@@ -1,11 +1,10 @@
 //! Chunks on one node.
 
 use serde_json::Value;
-use vs_client::{cli::OutputFormat, read::video::TrackChunk};
+use vs_client::{cli::OutputFormat, json::values::non_empty, read::video::TrackChunk};
 use vs_core::id::{DirId, NodeId};
 use vs_wire::v1::{self, ChunkState};
 
-use super::values::non_empty;
 use crate::output::{
     human::text,
     schema::{Column, Schema, keys, row},

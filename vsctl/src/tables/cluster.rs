@@ -1,10 +1,15 @@
 //! Raft members, and their answers to snapshots, comparisons and leadership transfers.
 
 use serde_json::Value;
-use vs_client::cli::OutputFormat;
+use vs_client::{
+    cli::OutputFormat,
+    json::{
+        cluster::{ClusterRow, MemberRow},
+        values::{node_name, non_empty},
+    },
+};
 use vs_wire::v1;
 
-use super::values::{node_name, non_empty};
 use crate::output::{
     human::{self, comma_separated, text},
     schema::{Column, Schema, keys, row},
@@ -14,34 +19,7 @@ use crate::output::{
 /// Digits of a digest in a table: enough to see that two differ.
 const SHORT_DIGEST_CHARS: usize = 12;
 
-row! {
-    pub(crate) struct ClusterRow(state: &v1::ClusterState) {
-        leader: Option<String> = state.leader.map(node_name),
-        term: u64 = state.term,
-        quorum: u32 = state.quorum,
-        voters: u32 = state.voters,
-        members: Vec<MemberRow> = state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect(),
-    }
-}
-
 pub(crate) static CLUSTER: Schema = Schema { id: "leader", keys: keys::<ClusterRow>, columns: &[] };
-
-row! {
-    /// The leader has no match index and no heartbeat, because it gets them from the others.
-    pub(crate) struct MemberRow(member: &v1::Member, leader: Option<u64>) {
-        id: String = node_name(member.id),
-        addr: String = member.addr.clone(),
-        state: String = member.state.clone(),
-        term: u64 = member.term,
-        last: u64 = member.last,
-        commit: u64 = member.commit,
-        applied: u64 = member.applied,
-        #[serde(rename = "match")]
-        match_index: Option<u64> = (leader != Some(member.id)).then_some(member.r#match),
-        lag: u64 = member.lag,
-        heartbeat_ms: Option<u64> = member.heartbeat_ms.filter(|_| leader != Some(member.id)),
-    }
-}
 
 pub(crate) static MEMBERS: Schema = Schema {
     id: "id",
@@ -162,16 +140,3 @@ row! {
 }
 
 pub(crate) static TRANSFERS: Schema = Schema { id: "to", keys: keys::<TransferRow>, columns: &[] };
-
-/// How many more voters may fail, not counting those that are down.
-pub(crate) fn fault_tolerance(state: &v1::ClusterState) -> String {
-    if state.leader.is_none() {
-        return "read-only until a leader is elected".to_owned();
-    }
-    let down = state.members.iter().filter(|member| member.voter && member.state == "down").count();
-    let up = state.voters.saturating_sub(u32::try_from(down).unwrap_or(u32::MAX));
-    match up.checked_sub(state.quorum) {
-        Some(spare) => format!("can lose {spare}"),
-        None => format!("no quorum: {up} up"),
-    }
-}

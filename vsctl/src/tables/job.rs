@@ -2,44 +2,17 @@
 
 use std::time::Duration;
 
-use serde::Serialize;
 use serde_json::Value;
-use vs_core::{id::JobId, unit::human_duration};
+use vs_client::json::cluster::{JobRow, RebalanceRow, RepairRow};
+use vs_core::unit::human_duration;
 use vs_wire::v1;
 
-use super::{maintenance::show_rate, values::node_name};
+use super::maintenance::show_rate;
 use crate::output::{
     human::{self, number, text, timestamp},
     schema::{Column, Schema, keys, keys_and, row},
     style::Style,
 };
-
-row! {
-    pub(crate) struct JobRow(job: &v1::Job) {
-        id: String = job_name(job.id),
-        kind: String = job.kind.clone(),
-        state: String = job.state.clone(),
-        what: String = job.what.clone(),
-        began_at: Option<String> = timestamp(job.began_at_ms),
-        updated_at: Option<String> = timestamp(job.updated_at_ms),
-        ended_at: Option<String> = timestamp(job.ended_at_ms),
-        chunks_total: u64 = job.chunks_total,
-        chunks_done: u64 = job.chunks_done,
-        bytes_total: u64 = job.bytes_total,
-        bytes_done: u64 = job.bytes_done,
-        rate_bytes_per_s: Option<u64> = job.bytes_per_s,
-        eta_ms: Option<u64> = job.eta_ms,
-        node: Option<String> = job.node.map(node_name),
-        after: Option<String> = job.after.map(job_name),
-        /// Only if the cluster counted them.
-        #[serde(skip_serializing_if = "Option::is_none")]
-        reads_failed: Option<u64> = job.reads_failed,
-    }
-}
-
-fn job_name(id: u64) -> String {
-    JobId(id).to_string()
-}
 
 pub(crate) static JOBS: Schema = Schema {
     id: "id",
@@ -85,37 +58,6 @@ pub(crate) static JOB_EVENTS: Schema = Schema {
     columns: &[Column::time("at", "WHEN"), Column::text("text", "DESCRIPTION").alias("WHAT")],
 };
 
-/// The job that repair or rebalancing runs now, and what waits.
-#[derive(Clone, Debug, Default, Serialize)]
-struct CurrentWork {
-    job: Option<String>,
-    chunks_total: u64,
-    chunks_done: u64,
-    bytes_total: u64,
-    bytes_done: u64,
-    rate_bytes_per_s: Option<u64>,
-    rate_max_bytes_per_s: u64,
-    eta_ms: Option<u64>,
-    waiting: Vec<String>,
-}
-
-/// The messages of repair and rebalancing are two types with these fields in common.
-macro_rules! current_work {
-    ($status:expr) => {
-        CurrentWork {
-            job: $status.job.map(job_name),
-            chunks_total: $status.chunks_total,
-            chunks_done: $status.chunks_done,
-            bytes_total: $status.bytes_total,
-            bytes_done: $status.bytes_done,
-            rate_bytes_per_s: $status.bytes_per_s,
-            rate_max_bytes_per_s: $status.bytes_per_s_max,
-            eta_ms: $status.eta_ms,
-            waiting: $status.waiting.clone(),
-        }
-    };
-}
-
 /// Lines for the current job and what waits. The first word of each is padded to `first_width`.
 pub(crate) fn current_work_lines(row: &Value, first_width: usize, style: &Style) -> impl Iterator<Item = String> {
     let line = move |first: &str, rest: &str| format!("{first:<first_width$} {rest}");
@@ -136,32 +78,7 @@ fn show_current_job(row: &Value, style: &Style) -> String {
     )
 }
 
-row! {
-    pub(crate) struct RepairRow(status: &v1::RepairStatusResponse) {
-        state: String = status.state.clone(),
-        leader: String = node_name(status.leader),
-        chunks_healthy: u64 = status.chunks_healthy,
-        chunks_degraded: u64 = status.chunks_degraded,
-        chunks_missing: u64 = status.chunks_missing,
-        last_pass_at: Option<String> = timestamp(status.last_pass_at_ms),
-        #[serde(flatten)]
-        work: CurrentWork = current_work!(status),
-    }
-}
-
 pub(crate) static REPAIR: Schema = Schema { id: "job", keys: keys::<RepairRow>, columns: &[] };
-
-row! {
-    pub(crate) struct RebalanceRow(status: &v1::RebalanceStatusResponse) {
-        state: String = status.state.clone(),
-        leader: String = node_name(status.leader),
-        epoch: u64 = status.epoch,
-        oldest_epoch: u64 = status.oldest_epoch,
-        assets_behind: u64 = status.assets_behind,
-        #[serde(flatten)]
-        work: CurrentWork = current_work!(status),
-    }
-}
 
 pub(crate) static REBALANCE: Schema = Schema { id: "state", keys: keys::<RebalanceRow>, columns: &[] };
 

@@ -1,6 +1,7 @@
 //! The layout: its nodes and slots, how evenly they are filled, and which nodes should have a chunk.
 
 use serde_json::Value;
+use vs_client::json::values::{share, weight};
 use vs_core::{
     hash::Hash,
     id::{Epoch, NodeId},
@@ -11,7 +12,6 @@ use vs_wire::v1;
 use super::{
     chunk::{SHORT_HASH_CHARS, show_hash},
     node::show_disk,
-    values::{share, weight},
 };
 use crate::output::{
     human::{self, text},

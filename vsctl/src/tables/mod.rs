@@ -9,5 +9,5 @@ pub(crate) mod node;
 pub(crate) mod plan;
 pub(crate) mod redundancy;
 pub(crate) mod setting;
-pub(crate) mod values;
+
 pub(crate) mod video;

@@ -3,37 +3,18 @@
 use std::time::Duration;
 
 use serde_json::Value;
+use vs_client::json::{
+    cluster::{MemberRow, NodeRow},
+    values::node_name,
+};
 use vs_core::id::JobId;
 use vs_wire::v1;
 
-use super::{
-    cluster::MemberRow,
-    values::{node_name, weight},
-};
 use crate::output::{
     human::{self, comma_separated, number, text, timestamp},
     schema::{Column, Schema, keys, keys_and, row},
     style::Style,
 };
-
-row! {
-    pub(crate) struct NodeRow(node: &v1::NodeInfo, latency_ms: Option<u64>) {
-        id: String = node_name(node.id),
-        addr: String = node.addr.clone(),
-        roles: Vec<String> = node.roles.clone(),
-        zone: String = node.zone.clone(),
-        state: String = node.state.clone(),
-        leader: bool = node.leader,
-        disk_used_bytes: u64 = node.disk_used_bytes,
-        disk_total_bytes: u64 = node.disk_total_bytes,
-        chunks: u64 = node.chunks,
-        /// Measured by this client; none when the node did not answer.
-        pub(crate) latency_ms: Option<u64> = latency_ms,
-        version: String = node.version.clone(),
-        pub(crate) weight: Option<f64> = weight(node.weight_milli),
-        voter: bool = node.voter,
-    }
-}
 
 pub(crate) static NODES: Schema = Schema {
     id: "id",

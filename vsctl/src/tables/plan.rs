@@ -1,13 +1,11 @@
 //! What a new layout would move.
 
 use serde_json::Value;
+use vs_client::json::values::{node_name, weight};
 use vs_core::placement::virtual_nodes;
 use vs_wire::v1::{self, NodeWish};
 
-use super::{
-    node::show_disk,
-    values::{node_name, weight},
-};
+use super::node::show_disk;
 use crate::output::{
     human::{self, group_digits, number},
     schema::{Column, Schema, keys, row},

@@ -1,40 +1,15 @@
 //! The redundancy of videos, and what each scheme costs.
 
 use serde_json::Value;
+use vs_client::json::{values::share, video::RedundancyRow};
 use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
-use vs_wire::v1;
 
-use super::{
-    values::{non_empty, scheme_name, share},
-    video::show_id,
-};
+use super::video::show_id;
 use crate::output::{
     human::{self, text},
     schema::{Column, Schema, keys, row},
     style::Style,
 };
-
-row! {
-    /// The current and the target redundancy of a video.
-    pub(crate) struct RedundancyRow(info: &v1::RedundancyInfo) {
-        id: String = info.video.clone(),
-        title: String = info.title.clone(),
-        pub(crate) scheme: Option<String> = scheme_name(info.scheme),
-        pub(crate) wanted: Option<String> = scheme_name(info.wanted),
-        pending: Option<String> = scheme_name(info.pending),
-        chosen: String = info.chosen.clone(),
-        why: Option<String> = non_empty(&info.why),
-        note: Option<String> = non_empty(&info.note),
-        views: u64 = info.views,
-        age_ms: u64 = info.age_ms,
-        logical_bytes: u64 = info.logical_bytes,
-        physical_bytes: u64 = info.physical_bytes,
-        wanted_bytes: u64 = info.wanted_bytes,
-        stand_ins: u64 = info.stand_ins,
-        owed: u64 = info.owed,
-        asset: u64 = info.asset,
-    }
-}
 
 pub(crate) static REDUNDANCIES: Schema = Schema {
     id: "id",
@@ -125,6 +100,8 @@ fn times(row: &Value, key: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use vs_wire::v1;
+
     use vs_client::cli::OutputFormat;
     use vs_wire::scheme_to_wire;
 

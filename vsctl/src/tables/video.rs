@@ -1,63 +1,20 @@
 //! Videos and uploads.
 
-use serde_json::{Map, Value};
-use vs_client::cli::OutputFormat;
+use serde_json::Value;
+use vs_client::{
+    cli::OutputFormat,
+    json::video::{SessionRow, VideoRow, tag_text},
+};
 use vs_core::text::sanitize;
-use vs_wire::v1::{self, SessionState, VideoStatus};
 
-use super::values::{node_name, non_empty, scheme_name};
 use crate::output::{
-    human::{self, number, text, timestamp},
-    schema::{Column, Schema, keys, row},
+    human::{self, number, text},
+    schema::{Column, Schema, keys},
     style::Style,
 };
 
 /// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
 const SHORT_ID_CHARS: usize = 8;
-
-/// Every status that a video is shown with.
-pub(crate) fn status_names() -> impl Iterator<Item = &'static str> {
-    STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED])
-}
-
-pub(crate) const STATUSES: [VideoStatus; 5] =
-    [VideoStatus::Uploading, VideoStatus::Processing, VideoStatus::Ready, VideoStatus::Failed, VideoStatus::Trashed];
-
-row! {
-    /// What `ls` and `show` both tell of a video.
-    pub(crate) struct VideoSummary(video: &v1::Video) {
-        id: String = video.id.clone(),
-        title: String = video.title.clone(),
-        status: &'static str = video.status_name(),
-        duration_ms: u64 = video.duration_ms,
-        views: u64 = video.views,
-        scheme: Option<String> = scheme_name(video.scheme),
-        logical_bytes: u64 = video.logical_bytes,
-        physical_bytes: u64 = video.physical_bytes,
-        created_at: Option<String> = timestamp(video.created_at_ms),
-    }
-}
-
-row! {
-    /// A video in a list.
-    pub(crate) struct VideoRow(video: &v1::Video) {
-        #[serde(flatten)]
-        summary: VideoSummary = VideoSummary::new(video),
-        tracks: u32 = video.tracks,
-        tags: Map<String, Value> = tag_map(&video.tags),
-        #[serde(flatten)]
-        media: MediaSummary = MediaSummary::new(video),
-    }
-}
-
-row! {
-    /// The size of the picture as it is seen, and what a truncated file lacks.
-    pub(crate) struct MediaSummary(video: &v1::Video) {
-        width: Option<u32> = Some(video.width).filter(|width| *width > 0),
-        height: Option<u32> = Some(video.height).filter(|height| *height > 0),
-        missing_ms: u64 = video.missing_ms,
-    }
-}
 
 /// What to say of a file that ends before its header says.
 pub(crate) fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
@@ -83,15 +40,6 @@ pub(crate) static VIDEOS: Schema = Schema {
     ],
 };
 
-pub(crate) fn tag_map(tags: &[v1::Tag]) -> Map<String, Value> {
-    tags.iter().map(|tag| (tag.key.clone(), tag.value.as_str().into())).collect()
-}
-
-/// A tag as it is typed.
-pub(crate) fn tag_text(key: &str, value: &str) -> String {
-    if value.is_empty() { key.to_owned() } else { format!("{key}={value}") }
-}
-
 pub(crate) fn show_tags(row: &Value, _: &Style) -> String {
     let tags = row["tags"].as_object().into_iter().flatten();
     let texts: Vec<_> = tags.map(|(key, value)| tag_text(key, value.as_str().unwrap_or_default())).collect();
@@ -106,42 +54,6 @@ pub(crate) fn show_id(row: &Value, style: &Style) -> String {
 
 pub(crate) fn short_id(id: &str) -> String {
     id.chars().take(SHORT_ID_CHARS).collect()
-}
-
-pub(crate) fn session_state_name(state: SessionState) -> &'static str {
-    match state {
-        SessionState::Unspecified => "unknown",
-        SessionState::Receiving => "receiving",
-        SessionState::Probing => "probing",
-        SessionState::Storing => "storing",
-        SessionState::Processing => "processing",
-        SessionState::Ready => "ready",
-        SessionState::Rejected => "rejected",
-        SessionState::Failed => "failed",
-        SessionState::Aborted => "aborted",
-    }
-}
-
-row! {
-    /// An upload in flight, or a finished one.
-    pub(crate) struct SessionRow(session: &v1::Session) {
-        id: String = session.upload.clone(),
-        state: &'static str = session_state_name(session.state()),
-        file_name: String = session.file_name.clone(),
-        title: String = session.title.clone(),
-        size_bytes: Option<u64> = Some(session.size).filter(|size| *size > 0),
-        durable_bytes: u64 = session.durable_offset,
-        video_id: Option<String> = non_empty(&session.video),
-        node: String = node_name(session.node),
-        created_at: Option<String> = timestamp(session.created_at_ms),
-        expires_at: Option<String> = timestamp(session.expires_at_ms),
-        code: Option<String> = session.failure.as_ref().map(|failure| failure.code.clone()),
-        error: Option<String> = session.failure.as_ref().map(error_text),
-    }
-}
-
-fn error_text(failure: &v1::Failure) -> String {
-    [std::slice::from_ref(&failure.what), &failure.why].concat().join(": ")
 }
 
 pub(crate) static SESSIONS: Schema = Schema {
@@ -170,6 +82,8 @@ fn show_received(session: &Value, style: &Style) -> String {
 
 #[cfg(test)]
 mod tests {
+    use vs_wire::v1::{self, VideoStatus};
+
     use super::*;
     use crate::output::{style::test_style, tests::rendered};
 

@@ -27,6 +27,7 @@ pub(super) async fn upload_test_video(
             title: Some(title),
             description: String::new(),
             tags: vec![tag],
+            renditions: "none".to_owned(),
             keep_original: true,
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Error,

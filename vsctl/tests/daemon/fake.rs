@@ -353,6 +353,17 @@ impl meta_server::Meta for FakeDaemon {
         self.manifest()
     }
 
+    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("tested with real nodes"))
+    }
+
+    async fn remove_track(
+        &self,
+        _: Request<v1::RemoveTrackRequest>,
+    ) -> Result<Response<v1::RemoveTrackResponse>, Status> {
+        Err(Status::unimplemented("tested with real nodes"))
+    }
+
     async fn get_fragments(
         &self,
         _: Request<v1::GetFragmentsRequest>,

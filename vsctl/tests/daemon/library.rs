@@ -136,7 +136,7 @@ async fn usage_and_connection_errors_have_exit_codes() {
         (&["ls", "--json", "-o", "csv"], 2, "VS-E0201"),
         (&["ls", "-e", "127.0.0.1:1"], 7, "VS-E0702"),
         (&["ls", "-C", "nosuch"], 5, "VS-E0501"),
-        (&["upload", "x.mp4", "--renditions", "auto"], 13, "VS-E1301"),
+        (&["upload", "x.mp4", "--renditions", "4k"], 2, "VS-E0201"),
         (&["upload", "nosuch.mp4", "-e", "127.0.0.1:1"], 5, "VS-E0501"),
         (&["upload", "/dev/null"], 2, "VS-E0201"),
         (&["upload", "/"], 2, "VS-E0201"),

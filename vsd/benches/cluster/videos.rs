@@ -60,7 +60,7 @@ impl VideoLibrary {
             addr: String::new(),
             zone: "default".to_owned(),
             roles: [Role::Uploader].into(),
-            version: String::new(),
+            version: NodeSpec::own_version(),
         };
         let Response::Node { node, .. } = self.propose(Command::NodeJoin { key: Uuid::new_v4(), spec }).await? else {
             return Err("the uploader was not registered".into());

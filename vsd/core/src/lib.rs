@@ -6,6 +6,7 @@
 
 pub mod catalog;
 pub mod cluster;
+pub mod encode;
 pub mod gc;
 pub mod layout;
 pub mod maintenance;
@@ -15,5 +16,6 @@ pub mod raft;
 mod rate;
 pub mod repair;
 pub mod storage;
+pub mod stream;
 pub mod testing;
 pub mod upload;

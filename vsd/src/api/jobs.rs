@@ -147,12 +147,13 @@ fn job_to_wire(job: &JobRecord, rates: &Rates) -> v1::Job {
     }
 }
 
-/// The mean rate since the start, for a migration, whose rate the leader does not measure.
+/// The mean rate since the start, for a migration or an encoding, whose rate the leader does not measure.
 fn mean_rate(job: &JobRecord) -> Option<(u64, Option<u64>)> {
     let ran_ms = job.updated_ms.saturating_sub(job.began_ms);
     let bytes_per_s = job.bytes_done.saturating_mul(1_000).checked_div(ran_ms).filter(|rate| *rate > 0);
     let left = job.bytes_total.saturating_sub(job.bytes_done);
-    let rate = bytes_per_s.filter(|_| job.kind == JobKind::Migrate && job.state == JobState::Running)?;
+    let rate = bytes_per_s
+        .filter(|_| matches!(job.kind, JobKind::Migrate | JobKind::Encode) && job.state == JobState::Running)?;
     Some((rate, left.saturating_mul(1_000).checked_div(rate)))
 }
 
@@ -163,6 +164,7 @@ fn kind_name(kind: JobKind) -> &'static str {
         JobKind::Migrate => "migrate",
         JobKind::Drain => "drain",
         JobKind::Remove => "remove",
+        JobKind::Encode => "encode",
     }
 }
 

@@ -1,4 +1,4 @@
-//! The one port, with three protocols: gRPC, plain HTTP/1.1 for chunks and probes, and calls between nodes.
+//! The one port, with three protocols: gRPC, plain HTTP/1.1 for chunks, probes and the gateway, and calls between nodes.
 //!
 //! A connection of another node begins with [`PREFACE`] and is served on the threads of Raft, from the start of this node:
 //! no node can become ready without a quorum. All others are refused until this node can serve chunks.
@@ -12,7 +12,11 @@ use std::{
 
 use axum::{Router, body::Body, extract::State, http::StatusCode, response::IntoResponse, routing::get};
 use http_body_util::BodyExt;
-use hyper::{Request, Response, body::Incoming, header::CONTENT_TYPE};
+use hyper::{
+    Request, Response,
+    body::Incoming,
+    header::{CONTENT_TYPE, ORIGIN},
+};
 use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::{conn::auto, graceful::GracefulShutdown},
@@ -59,8 +63,9 @@ pub(crate) async fn serve(
 ) {
     let ready = routers.clone();
     let service = service_fn(move |request: Request<Incoming>| {
-        let is_grpc =
-            request.headers().get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc"));
+        // only browsers name an origin, and no web page may call what lacks the checks of the gateway
+        let is_grpc = !request.headers().contains_key(ORIGIN)
+            && request.headers().get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc"));
         let router = routers.get().map(|routers| if is_grpc { routers.grpc.clone() } else { routers.http.clone() });
         async move {
             let mut router = router.unwrap_or_default();

@@ -10,6 +10,7 @@ pub(crate) mod nodes;
 pub(crate) mod redundancy;
 pub(crate) mod services;
 pub(crate) mod status;
+pub(crate) mod tracks;
 pub(crate) mod videos;
 pub(crate) mod views;
 
@@ -32,16 +33,11 @@ use vs_wire::{
     },
 };
 
-use crate::upload::{service::UploadService, sessions::Uploader};
+use crate::upload::service::UploadService;
 use services::Services;
 
 /// All gRPC services behind one router, with health and reflection.
-pub(crate) fn router(
-    cluster: ClusterId,
-    services: Services,
-    uploader: Uploader,
-    faults: impl Fault,
-) -> Result<axum::Router, Failure> {
+pub(crate) fn router(cluster: ClusterId, services: Services, faults: impl Fault) -> Result<axum::Router, Failure> {
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
@@ -54,10 +50,15 @@ pub(crate) fn router(
         health.set_serving::<AdminServer<Services>>().await;
         health.set_serving::<ClusterServer<Services>>().await;
     });
-    let upload = UploadServer::new(UploadService::new(uploader)).max_decoding_message_size(MESSAGE_BYTES_MAX);
+    let upload =
+        UploadServer::new(UploadService::new(services.uploader.clone())).max_decoding_message_size(MESSAGE_BYTES_MAX);
     let routes = Routes::new(health_service)
         .add_service(reflection)
-        .add_service(MetaServer::new(services.clone()).max_encoding_message_size(MESSAGE_BYTES_MAX))
+        .add_service(
+            MetaServer::new(services.clone())
+                .max_encoding_message_size(MESSAGE_BYTES_MAX)
+                .max_decoding_message_size(MESSAGE_BYTES_MAX),
+        )
         .add_service(AdminServer::new(services.clone()))
         .add_service(ClusterServer::new(services))
         .add_service(upload)

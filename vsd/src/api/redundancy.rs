@@ -264,7 +264,9 @@ impl Services {
             return Ok(String::new());
         }
         let jobs = view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
-        let progress = match jobs.iter().find(|job| job.asset == Some(asset.id) && !job.state.is_over()) {
+        let progress = match jobs.iter().find(|job| {
+            job.kind == vsd_core::meta::table::JobKind::Migrate && job.asset == Some(asset.id) && !job.state.is_over()
+        }) {
             Some(job) => format!("{} % ({})", (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0), job.id),
             None => "0 %, waiting for its turn".to_owned(),
         };
@@ -299,7 +301,10 @@ impl Services {
             wanted_bytes,
             stand_ins: asset.handoffs,
             owed: asset.missing_replicas,
-            pending: asset.pending.map(|pending| scheme_to_wire(pending.scheme)),
+            pending: asset
+                .pending
+                .filter(|pending| pending.lease.is_none())
+                .map(|pending| scheme_to_wire(pending.scheme)),
             asset: asset.id.0,
             shared_with: Vec::new(),
         })

@@ -20,6 +20,7 @@ use crate::{
     repair::service::RepairService,
     rpc::internal_error,
     storage::store::ChunkStore,
+    upload::sessions::Uploader,
 };
 
 /// What the services answer from; cheap to clone.
@@ -30,6 +31,7 @@ pub(crate) struct Services {
     pub(crate) maintenance: MaintenanceService,
     pub(crate) repair: RepairService,
     pub(crate) views: ViewCounter,
+    pub(crate) uploader: Uploader,
     pub(crate) node: NodeId,
     pub(crate) started_ms: u64,
     /// True once the daemon stops: streams end, or they would keep their connections open.

@@ -208,6 +208,7 @@ impl Services {
             height: picture.height,
             missing_ms: asset.missing_ms(),
             file_modified_ms: record.file_modified_ms.unwrap_or(0),
+            viewed_at_ms: record.viewed_ms.unwrap_or(0),
         };
         Ok((video, asset))
     }
@@ -422,6 +423,19 @@ impl MetaService for Services {
         let state = self.meta.read().await.map_err(|error| status(error.into()))?;
         check_named_for_purge(&state.view(), &request.get_ref().video).map_err(status)?;
         self.change_by_ref(request, |video| Command::VideoPurge { video }).await
+    }
+
+    async fn add_track(&self, request: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+        let origin = command_origin(&request)?;
+        reply(self.track_add(origin, request.into_inner()).await)
+    }
+
+    async fn remove_track(
+        &self,
+        request: Request<v1::RemoveTrackRequest>,
+    ) -> Result<Response<v1::RemoveTrackResponse>, Status> {
+        let origin = command_origin(&request)?;
+        reply(self.track_remove(origin, request.into_inner()).await)
     }
 
     async fn get_manifest(&self, request: Request<v1::GetManifestRequest>) -> Result<Response<v1::Manifest>, Status> {

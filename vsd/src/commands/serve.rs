@@ -33,6 +33,7 @@ use crate::{
     },
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, LogFormat, node_spec},
+    gateway::{self, state::Gateway},
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -207,7 +208,7 @@ impl RunningNode {
         };
         let (store, registration) = open_storage_dirs(config, data, meta, node_spec(config), &open_disk).await?;
         let store = Arc::new(store);
-        meta.set_node_info_source(local_node_info(&store, reserve));
+        meta.set_node_info_source(local_node_info(&store, reserve, &config.node.roles));
         let uploader = Uploader::start(uploader_options(config, data, &store), meta.clone()).await?;
         let maintenance = MaintenanceService::start(node, store.dirs_shared(), maintenance_config(&config.storage))?;
         let chunks = ChunkClient::with_local_address(source_ip(config));
@@ -222,12 +223,15 @@ impl RunningNode {
             maintenance: maintenance.clone(),
             repair: RepairService { meta: meta.clone(), node, repairer },
             views: ViewCounter::start(meta.clone()),
+            uploader: uploader.clone(),
             node,
             started_ms: wall_ms(),
             shutdown: closed,
         };
+        let gateway =
+            config.node.roles.contains(&Role::Gateway).then(|| Arc::new(Gateway::new(config, services.clone())));
         let fault_service = FaultService::new(node, store.clone(), faults.cloned());
-        let grpc = api::router(data.identity.cluster, services, uploader.clone(), fault_service)?;
+        let grpc = api::router(data.identity.cluster, services, fault_service)?;
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
         let reporting =
@@ -243,12 +247,19 @@ impl RunningNode {
             send_last_report,
             restart_needed,
         };
-        let http = router(running.store.clone(), node, running.probes(meta, reserve, sender));
+        let http = router(running.store.clone(), node, running.probes(meta, reserve, sender, gateway.clone()));
+        let http = http.merge(gateway.map(gateway::routes::router).unwrap_or_default());
         Ok((running, Routers { grpc, http }))
     }
 
     /// The port is open only while the node can serve, so readiness only tells whether a directory takes writes.
-    fn probes(&self, meta: &Meta, reserve: &Arc<MetaReserve>, repair_sender: ChunkSender) -> Probes {
+    fn probes(
+        &self,
+        meta: &Meta,
+        reserve: &Arc<MetaReserve>,
+        repair_sender: ChunkSender,
+        gateway: Option<Arc<Gateway>>,
+    ) -> Probes {
         let (store, maintenance, gc) = (self.store.clone(), self.maintenance.clone(), self.gc.clone());
         let (uploader, meta, reserve) = (self.uploader.clone(), meta.clone(), reserve.clone());
         let readiness = store.clone();
@@ -260,6 +271,7 @@ impl RunningNode {
                 maintenance.metrics(),
                 uploader.metrics(),
                 gc.metrics(),
+                gateway.as_ref().map(|gateway| gateway.metrics()).unwrap_or_default(),
                 repair_sender.metrics("repair"),
             ]
             .concat()
@@ -311,8 +323,9 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
     }
 }
 
-/// What this node reports of its disks.
-fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>) -> NodeInfoSource {
+/// What this node reports of its disks and roles.
+fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>, roles: &[Role]) -> NodeInfoSource {
+    let roles: Vec<_> = roles.iter().map(Role::to_string).collect();
     let (store, reserve) = (store.clone(), reserve.clone());
     Box::new(move || {
         let (total, free) = store.space();
@@ -321,6 +334,7 @@ fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>) -> NodeI
             chunks: stats.iter().map(|(_, stats)| stats.chunks).sum(),
             chunk_bytes: stats.iter().map(|(_, stats)| stats.chunk_bytes).sum(),
             damaged: stats.iter().map(|(_, stats)| stats.damaged).sum(),
+            roles: roles.clone(),
             dirs_changed: store.dirs_fingerprint(),
             disk_total_bytes: total,
             disk_used_bytes: total.saturating_sub(free),
@@ -337,6 +351,7 @@ fn uploader_options(config: &Config, data: &DataDir, store: &ChunkStore) -> Uplo
         node: data.identity.node,
         source_ip: source_ip(config),
         spool: data.spool(),
+        roles: config.node.roles.clone(),
         concurrency: config.upload.concurrency,
         spool_full_percent: config.upload.spool_full_percent,
         chunks_full_percent: store.shares_disk(&data.spool()).then_some(config.storage.full_percent),
@@ -444,7 +459,7 @@ pub(crate) fn role_names(roles: &[Role]) -> String {
     roles.iter().map(|role| role.as_str()).collect::<Vec<_>>().join(",")
 }
 
-/// Everything the node's port answers over HTTP/1.1: chunks and probes.
+/// What every node answers over HTTP/1.1: chunks and probes.
 pub(crate) fn router(store: Arc<ChunkStore>, node: NodeId, probes: Probes) -> axum::Router {
     http::router(store, node).merge(listen::router(probes))
 }

@@ -6,11 +6,11 @@ use tracing_subscriber::{EnvFilter, filter::LevelFilter};
 use vs_client::cli::flags::{is_host_port, not_host_port};
 use vsd_core::{
     maintenance::SCRUB_DEADLINE_MS,
-    meta::table::{Role, dirs::DIRS_MAX, nodes::NODE_TEXT_CHARS_MAX},
+    meta::table::{dirs::DIRS_MAX, nodes::NODE_TEXT_CHARS_MAX},
 };
 
 use super::{
-    keys::{Config, NodeConfig, StorageConfig},
+    keys::{Config, GatewayConfig, NodeConfig, StorageConfig},
     units::ByteSize,
 };
 
@@ -21,12 +21,13 @@ const LOG_TARGETS: &[&str] = &["vsd", "vsd_core", "vs_client", "openraft", "toni
 
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
-    let Config { node, log, metadata, storage, upload, media } = config;
+    let Config { node, log, metadata, storage, upload, media, gateway } = config;
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
     found.require(metadata.snapshot_entries >= 100, "metadata.snapshot_entries", "must be at least 100");
     found.check_storage(storage);
+    found.check_gateway(gateway);
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
     let is_below = upload.spool_full_percent <= storage.full_percent;
     found.require(is_below, "upload.spool_full_percent", "must not be above storage.full_percent");
@@ -59,8 +60,7 @@ impl Findings {
 
     fn check_node(&mut self, node: &NodeConfig) {
         let NodeConfig { listen, advertise, .. } = node;
-        let has_roles = [Role::Storage, Role::Uploader].iter().all(|role| node.roles.contains(role));
-        self.require(has_roles, "node.roles", "every node needs storage and uploader in this release");
+        self.require(!node.roles.is_empty(), "node.roles", "is empty");
         let why = format!(
             "refusing to listen on {listen}: connections have no encryption and no authentication; set node.insecure \
              (or `--insecure`) if you trust the network"
@@ -77,6 +77,29 @@ impl Findings {
         }
         let is_inside = !node.marker_dir.as_os_str().is_empty() && node.marker_dir.starts_with(&node.data_dir);
         self.require(!is_inside, "node.marker_dir", "must be outside node.data_dir, best on another disk");
+    }
+
+    fn check_gateway(&mut self, gateway: &GatewayConfig) {
+        let has_only = |text: &str, marks: &str| {
+            !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || marks.contains(c))
+        };
+        for host in &gateway.hosts {
+            self.require(
+                has_only(host, "-._"),
+                "gateway.hosts",
+                format!("`{host}` is not a name like films.example.org"),
+            );
+        }
+        for origin in &gateway.cors_origins {
+            let is_origin =
+                matches!(origin.split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+            self.require(
+                is_origin,
+                "gateway.cors_origins",
+                format!("`{origin}` is not an origin like https://example.org"),
+            );
+        }
+        self.require(gateway.cache.0 >= 16 << 20, "gateway.cache", "must be at least 16MiB");
     }
 
     fn check_log_level(&mut self, filter: &str) {

@@ -17,6 +17,7 @@ pub struct Config {
     pub storage: StorageConfig,
     pub upload: UploadConfig,
     pub media: MediaConfig,
+    pub gateway: GatewayConfig,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -81,6 +82,20 @@ pub struct MediaConfig {
     pub memory_max: ByteSize,
     pub stall_timeout: HumanDuration,
     pub timeout: HumanDuration,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct GatewayConfig {
+    pub hosts: Vec<String>,
+    pub cors_origins: Vec<String>,
+    pub cache: ByteSize,
+}
+
+impl Default for GatewayConfig {
+    fn default() -> Self {
+        Self { hosts: Vec::new(), cors_origins: Vec::new(), cache: ByteSize(256 << 20) }
+    }
 }
 
 impl Default for NodeConfig {
@@ -161,7 +176,7 @@ pub(crate) fn node_spec(config: &Config) -> NodeSpec {
     NodeSpec {
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
-        roles: config.node.roles.iter().copied().collect(),
+        roles: config.node.roles.iter().copied().filter(|role| Role::REGISTERED.contains(role)).collect(),
         version: NodeSpec::own_version(),
     }
 }

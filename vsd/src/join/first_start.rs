@@ -53,8 +53,13 @@ pub(crate) async fn open_data_dir(
         StartMode::Existing => InitMode::Refuse,
     };
     let data = DataDir::open(root, init, &config.node.listen.to_string())?;
-    if data.identity.stage == NodeStage::Bootstrapping && !config.node.roles.contains(&Role::Metadata) {
-        return Err(Failure::new(ErrorCode::Config, "the first node of a cluster needs the role `metadata`"));
+    if data.identity.stage == NodeStage::Bootstrapping
+        && ![Role::Metadata, Role::Storage].iter().all(|role| config.node.roles.contains(role))
+    {
+        return Err(Failure::new(
+            ErrorCode::Config,
+            "the first node of a cluster needs the role `metadata`, and `storage` too",
+        ));
     }
     Ok(data)
 }

@@ -163,7 +163,7 @@ async fn send_join_requests(
         key: identity.join_key.map(|key| key.to_string()).unwrap_or_default(),
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
-        roles: config.node.roles.iter().map(|role| role.as_str().to_owned()).collect(),
+        roles: crate::config::node_spec(config).roles.iter().map(|role| role.as_str().to_owned()).collect(),
         version: NodeSpec::own_version(),
         without_log,
         cluster_id: if is_new { String::new() } else { identity.cluster.to_string() },

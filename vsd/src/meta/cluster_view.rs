@@ -19,7 +19,10 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::{
     cluster::{self, health::FailureDetector, view::DiskUsage},
-    meta::{LayoutCache, TableError, View, table::NodeRecord},
+    meta::{
+        LayoutCache, TableError, View,
+        table::{NodeRecord, Role},
+    },
 };
 
 use crate::{
@@ -403,12 +406,26 @@ fn node_infos(
     Ok(records.into_iter().map(node).collect())
 }
 
+/// The addresses of the nodes with a role that are up.
+pub(crate) fn addrs_with_role(state: &v1::ClusterState, role: Role) -> Vec<String> {
+    let has_role = |node: &&v1::NodeInfo| node.roles.iter().any(|name| name == role.as_str());
+    state
+        .nodes
+        .iter()
+        .filter(has_role)
+        .filter(|node| NodeState::from_name(&node.state).is_up())
+        .map(|node| node.addr.clone())
+        .collect()
+}
+
 /// A node as it is registered, with the live values of `live`.
 pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo {
+    let reported =
+        live.roles.iter().filter_map(|name| name.parse().ok()).filter(|role| !Role::REGISTERED.contains(role));
     v1::NodeInfo {
         id: record.id.0,
         addr: record.spec.addr.clone(),
-        roles: record.spec.roles.iter().map(|role| role.as_str().to_owned()).collect(),
+        roles: record.spec.roles.iter().copied().chain(reported).map(|role| role.as_str().to_owned()).collect(),
         zone: record.zone().to_owned(),
         state: NodeState::from_name(&live.state).with_desired(record.desired_state, record.removed).as_str().to_owned(),
         version: record.spec.release().to_owned(),

@@ -29,7 +29,7 @@ fn options(dir: &Path) -> MetaOptions {
     let spec = NodeSpec {
         addr: "127.0.0.1:7400".to_owned(),
         zone: "default".to_owned(),
-        roles: Role::ALL.into(),
+        roles: Role::REGISTERED.into(),
         version: "0.1.0".to_owned(),
     };
     let dirs = vec![DirSpec { key: Uuid::from_u128(1), path: "/data".to_owned(), fault: None, fault_cleared: false }];

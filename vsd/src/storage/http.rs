@@ -5,6 +5,7 @@
 //! | 200, 201 | already durable; new and durable | the chunk |
 //! | 206, 304, 416 | | a range of it; the caller has it; no byte of it in the range |
 //! | 400 | not a chunk's path or not a number in `VS-Index` or `VS-Node` | not a chunk's path |
+//! | 403 | sent by a web page | |
 //! | 404 | | not stored here |
 //! | 408, 413 | the body took too long; over 2 MiB | |
 //! | 421 | `VS-Node` names another node | |
@@ -50,7 +51,7 @@ const MEMORY_WAIT: Duration = Duration::from_secs(5);
 /// How long a client may take to send a chunk: 35 kB/s is enough.
 const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
-const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
+pub(crate) const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
 
 #[derive(Clone, Debug)]
 struct Api {
@@ -95,6 +96,9 @@ async fn put_chunk(
     body: Body,
 ) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
+    if headers.contains_key(header::ORIGIN) {
+        return Err(HttpError::new(StatusCode::FORBIDDEN, "a web page cannot store chunks"));
+    }
     let index = parse_number(&headers, INDEX_HEADER)?;
     check_node(&headers, api.node)?;
     let _share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
@@ -265,7 +269,7 @@ fn is_tag(tag: &str, hash: ChunkHash) -> bool {
     tag.strip_prefix("W/").unwrap_or(tag) == format!("\"{hash}\"")
 }
 
-fn requested_range(headers: &HeaderMap, hash: ChunkHash, length: usize) -> RequestedRange {
+pub(crate) fn requested_range(headers: &HeaderMap, hash: ChunkHash, length: usize) -> RequestedRange {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     match (text(header::RANGE), text(header::IF_RANGE)) {
         (Some(range), None) => parse_range(range, length),

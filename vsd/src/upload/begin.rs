@@ -6,6 +6,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
     limit::TITLE_CHARS_MAX,
+    media::rendition::Rendition,
 };
 use vs_wire::v1;
 use vsd_core::{
@@ -23,13 +24,7 @@ use crate::{meta::cluster_view::disk_usage, rpc::internal_error};
 const FILE_NAME_CHARS_MAX: usize = 255;
 
 pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> Result<UploadBegin, Failure> {
-    if !matches!(request.renditions.as_str(), "" | "none") {
-        return Err(Failure::new(
-            ErrorCode::NotSupported,
-            format!("renditions `{}` are not made yet", request.renditions),
-        )
-        .hint("leave out `--renditions`"));
-    }
+    let renditions = Rendition::parse_list(&request.renditions)?.iter().map(Rendition::to_string).collect();
     let on_duplicate = match request.on_duplicate() {
         v1::OnDuplicate::Skip => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
@@ -49,7 +44,7 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
         description: request.description,
         tags: request.tags.into_iter().map(|tag| (tag.key, tag.value)).collect::<BTreeMap<_, _>>(),
         size: Some(request.size).filter(|size| *size > 0),
-        options: TrackOptions { renditions: Vec::new(), keep_original: !request.drop_original },
+        options: TrackOptions { renditions, keep_original: !request.drop_original },
         redundancy: parse_redundancy(&request.redundancy)?,
         on_duplicate,
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),

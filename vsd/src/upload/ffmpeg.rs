@@ -1,6 +1,6 @@
 //! Runs ffprobe and ffmpeg on untrusted files.
 //!
-//! Each has a process group of its own, low priority, no standard input, limited memory and processor time, and cannot write
+//! Each has a process group of its own, low priority, no terminal, limited memory and processor time, and cannot write
 //! a regular file (its outputs are pipes). It is stopped with SIGTERM, then SIGKILL, and always reaped.
 
 use std::{
@@ -72,7 +72,13 @@ pub(crate) struct ChildProcess {
 
 impl ChildProcess {
     /// Starts `program` with `args`, and with this many pipes beside its standard output.
-    pub(crate) fn start(media: &MediaConfig, program: &Path, args: &[String], pipes: usize) -> std::io::Result<Self> {
+    pub(crate) fn start(
+        media: &MediaConfig,
+        program: &Path,
+        args: &[String],
+        pipes: usize,
+        stdin: Stdio,
+    ) -> std::io::Result<Self> {
         let (mut outputs, mut mappings) = (Vec::new(), Vec::new());
         for child_fd in (FIRST_OUTPUT_FD..).take(pipes) {
             let (sender, receiver) = pipe::pipe()?;
@@ -88,7 +94,7 @@ impl ChildProcess {
             .arg("--")
             .arg(program)
             .args(args)
-            .stdin(Stdio::null())
+            .stdin(stdin)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .process_group(0)
@@ -279,7 +285,7 @@ pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion,
 
 async fn output_of(media: &MediaConfig, program: &Path, args: &[&str], source: &Path) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
-    let started = ChildProcess::start(media, program, &args, 0);
+    let started = ChildProcess::start(media, program, &args, 0, Stdio::null());
     let mut child = started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
     let answer = match read(media, &mut child).await {
         Ok(answer) => answer,
@@ -333,7 +339,8 @@ mod tests {
             stall_timeout: crate::config::HumanDuration(Duration::from_millis(200)),
             ..MediaConfig::default()
         };
-        let mut child = ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0).expect("started");
+        let mut child =
+            ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0, Stdio::null()).expect("started");
         let pid = child.child.id().expect("running");
         let deadline = ReadDeadline::new(&media);
         let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
@@ -347,7 +354,8 @@ mod tests {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         let target = scratch.path().join("x");
         let args = ["-c".to_owned(), format!("echo secret > {}", target.display())];
-        let mut child = ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args, 0).expect("started");
+        let mut child =
+            ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args, 0, Stdio::null()).expect("started");
         let ended = child.finish(Path::new("bash"), &target, None).await;
         assert!(matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))), "{ended:?}");
         assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);

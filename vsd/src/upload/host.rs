@@ -1,33 +1,33 @@
 //! What [`vsd_core::upload::process`] needs of this node for one upload: spool file, ffmpeg, memory and progress reports.
 
-use std::{path::Path, sync::Arc};
+use std::{path::Path, process::Stdio, sync::Arc};
 
 use bytes::Bytes;
-use futures::StreamExt;
-use tokio::{net::unix::pipe, sync::OwnedSemaphorePermit};
-use tokio_stream::StreamMap;
-use tokio_util::{io::ReaderStream, sync::CancellationToken};
+use tokio::sync::OwnedSemaphorePermit;
+use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
 };
 use vs_wire::v1::SessionState;
-use vsd_core::upload::{
-    ffmpeg_args::{FfmpegVersion, pass_args},
-    host::{ProcessError, ProcessingStage, Program, UploadEvent, UploadHost},
-    sidecar::Sidecar,
-    track_plan::{MediaPlan, TrackPlan},
+use vsd_core::{
+    encode::worker::Encoder,
+    upload::{
+        ffmpeg_args::pass_args,
+        host::{ProcessError, ProcessingStage, TrackHost, UploadEvent, UploadHost},
+        sidecar::Sidecar,
+        track_plan::{MediaPlan, TrackPlan},
+    },
 };
 
 use super::{
-    ffmpeg::{COMMON_ARGS, ChildProcess, ReadDeadline, ffmpeg_version, probe, program_missing},
+    ffmpeg::probe,
+    runner::Ffmpeg,
     sessions::{BUDGET_UNIT, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
 };
-use crate::{cluster::io::DaemonHost, config::MediaConfig};
+use crate::cluster::io::DaemonHost;
 
-/// Read from ffmpeg at a time.
-const READ_BYTES: usize = 64 << 10;
 #[derive(Debug)]
 pub(crate) struct DaemonUploadHost {
     uploader: Uploader,
@@ -73,15 +73,9 @@ impl DaemonUploadHost {
 }
 
 impl UploadHost for DaemonUploadHost {
-    type Node = DaemonHost;
     type UploadSlot = Option<OwnedSemaphorePermit>;
     type SpoolWriter = SpoolFile;
     type MediaProcess = Ffmpeg;
-    type MemoryPermit = Option<OwnedSemaphorePermit>;
-
-    fn node(&self) -> &DaemonHost {
-        self.uploader.host()
-    }
 
     async fn acquire_slot(&self) -> Self::UploadSlot {
         self.uploader.acquire_slot().await
@@ -140,17 +134,18 @@ impl UploadHost for DaemonUploadHost {
     }
 
     async fn start_process(&self, plan: &MediaPlan, tracks: &[TrackPlan]) -> Result<Ffmpeg, Failure> {
-        let media = &self.uploader.options().media;
-        let input = format!("file:{}", self.path.display());
-        let version = *self.uploader.inner.ffmpeg_version.get_or_try_init(|| ffmpeg_version(media)).await?;
-        let head = ["-nostdin"].into_iter().chain(COMMON_ARGS).map(str::to_owned);
-        let args: Vec<_> = head.chain(pass_args(&input, plan, tracks, version)).collect();
-        let started = ChildProcess::start(media, &media.ffmpeg, &args, tracks.len());
-        let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
-        let outputs =
-            child.outputs.drain(..).map(|pipe| ReaderStream::with_capacity(pipe, READ_BYTES)).enumerate().collect();
-        let (deadline, source) = (ReadDeadline::new(media), Arc::clone(&self.path));
-        Ok(Ffmpeg { child, deadline, outputs, version, source, media: media.clone() })
+        let (ffmpeg, input) = (&self.uploader.inner.ffmpeg, format!("file:{}", self.path.display()));
+        let version = ffmpeg.version().await?;
+        ffmpeg.run(pass_args(&input, plan, tracks, version), tracks.len(), &self.path, Stdio::null()).await
+    }
+}
+
+impl TrackHost for DaemonUploadHost {
+    type Node = DaemonHost;
+    type MemoryPermit = Option<OwnedSemaphorePermit>;
+
+    fn node(&self) -> &DaemonHost {
+        self.uploader.host()
     }
 
     async fn reserve_memory(&self, bytes: usize) -> Self::MemoryPermit {
@@ -195,33 +190,5 @@ impl UploadHost for DaemonUploadHost {
                 tracing::info!(%upload, track, why, "stream skipped: no track could be made from it")
             }
         }
-    }
-}
-
-/// A running ffmpeg that makes tracks.
-#[derive(Debug)]
-pub(crate) struct Ffmpeg {
-    child: ChildProcess,
-    deadline: ReadDeadline,
-    outputs: StreamMap<usize, ReaderStream<pipe::Receiver>>,
-    version: FfmpegVersion,
-    source: Arc<Path>,
-    media: MediaConfig,
-}
-
-impl Program for Ffmpeg {
-    async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
-        let next = async { self.outputs.next().await.map(|(at, read)| Ok((at, read?))).transpose() };
-        self.deadline.read(next).await.map_err(|stopped| stopped.to_process_error("ffmpeg"))
-    }
-
-    async fn wait(&mut self) -> Result<bool, ProcessError> {
-        self.child.finish(&self.media.ffmpeg, &self.source, Some(self.version)).await
-    }
-
-    async fn kill(self) {
-        // or it would wait to write its last bytes
-        drop(self.outputs);
-        self.child.stop().await;
     }
 }

@@ -16,6 +16,7 @@
 pub(crate) mod begin;
 pub(crate) mod ffmpeg;
 pub(crate) mod host;
+pub(crate) mod runner;
 pub(crate) mod service;
 pub(crate) mod sessions;
 pub(crate) mod spool;

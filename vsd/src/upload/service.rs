@@ -7,6 +7,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
+use vs_client::connect::{Client, FailoverClient};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
@@ -20,7 +21,7 @@ use vsd_core::{
     meta::{
         Command, View,
         apply::next_upgrade_step,
-        table::{UploadPhase, UploadRecord},
+        table::{Role, UploadPhase, UploadRecord},
     },
     upload::sidecar::{Sidecar, sidecar_tracks},
 };
@@ -31,8 +32,12 @@ use super::{
     sessions::{LiveSession, Uploader},
     spool::{SYNC_BYTES, SpoolFile, blocking},
 };
-use crate::rpc::{check_limit, command_origin, internal_error, page_start, reply, status};
+use crate::{
+    meta::cluster_view::addrs_with_role,
+    rpc::{check_limit, command_origin, internal_error, page_start, reply, status},
+};
 
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(10);
 /// Pieces received but not yet written.
 const PIECES_QUEUED: usize = 4;
 /// A client that sends nothing for this long is disconnected.
@@ -60,6 +65,9 @@ impl UploadService {
     }
 
     async fn begin_session(&self, request: v1::BeginRequest) -> Result<v1::Session, Failure> {
+        if !self.uploader.options().roles.contains(&Role::Uploader) {
+            return self.begin_elsewhere(request).await;
+        }
         let begin = begin_command(&self.uploader, request)?;
         let upload = begin.upload;
         check_programs(&self.uploader.options().media)?;
@@ -71,6 +79,24 @@ impl UploadService {
         }
         self.uploader.meta().propose(Command::UploadBegin(Box::new(begin))).await?.into_result()?;
         self.session(upload).await
+    }
+
+    /// The session names the node that takes its bytes.
+    async fn begin_elsewhere(&self, request: v1::BeginRequest) -> Result<v1::Session, Failure> {
+        let mut others = self.uploader.meta().cluster_state();
+        others.nodes.retain(|node| node.id != self.uploader.node().0);
+        let uploaders = addrs_with_role(&others, Role::Uploader);
+        if uploaders.is_empty() {
+            return Err(Failure::new(ErrorCode::Conflict, "no node with the role `uploader` is up")
+                .hint("see their roles: `vsctl node ls`"));
+        }
+        let begin = |client: Client, request| async move { client.upload().begin(request).await };
+        Ok(FailoverClient::new(uploaders)
+            .query(FORWARD_TIMEOUT, request, begin)
+            .await?
+            .value
+            .session
+            .unwrap_or_default())
     }
 
     async fn session(&self, upload: UploadId) -> Result<v1::Session, Failure> {

@@ -7,7 +7,7 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 
-use tokio::sync::{OnceCell, OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
@@ -19,15 +19,17 @@ use vs_wire::v1::{self, SessionState};
 use vsd_core::{
     meta::{
         View,
-        table::{ClusterTime, IngestStatus, SettingName, UploadEnd, UploadPhase, UploadRecord},
+        table::{ClusterTime, IngestStatus, Role, SettingName, UploadEnd, UploadPhase, UploadRecord},
     },
     upload::{
-        ffmpeg_args::FfmpegVersion, lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX,
-        track_plan::source_warnings,
+        lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX, track_plan::source_warnings,
     },
 };
 
-use super::spool::{Spool, SpoolFile};
+use super::{
+    runner::FfmpegRunner,
+    spool::{Spool, SpoolFile},
+};
 use crate::{
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::MediaConfig,
@@ -48,6 +50,8 @@ pub(crate) struct UploaderOptions {
     pub(crate) node: NodeId,
     /// The local address of connections to other nodes.
     pub(crate) source_ip: Option<IpAddr>,
+    /// Without `uploader` the node begins no uploads; with `worker` it encodes.
+    pub(crate) roles: Vec<Role>,
     pub(crate) spool: PathBuf,
     pub(crate) concurrency: usize,
     pub(crate) spool_full_percent: u8,
@@ -121,7 +125,7 @@ pub(super) struct Inner {
     pub(super) running: Mutex<HashMap<UploadId, CancellationToken>>,
     /// Uploads that this node has no room for.
     pub(super) declined: Mutex<DeclinedUploads>,
-    pub(super) ffmpeg_version: OnceCell<FfmpegVersion>,
+    pub(super) ffmpeg: FfmpegRunner,
     upload_slots: Arc<Semaphore>,
     memory_budget: Arc<Semaphore>,
     pub(super) tasks: TaskTracker,
@@ -141,7 +145,7 @@ impl Uploader {
             live: Mutex::default(),
             running: Mutex::default(),
             declined: Mutex::default(),
-            ffmpeg_version: OnceCell::new(),
+            ffmpeg: FfmpegRunner::new(options.media.clone()),
             tasks: TaskTracker::new(),
             stop: CancellationToken::new(),
             options,

@@ -1,11 +1,12 @@
-//! Finishes uploads in the background: those of this node, and those that another node has left.
+//! Finishes uploads in the background: those of this node, and those that another node has left. A worker also encodes.
 
 use std::{collections::hash_map::Entry, time::Duration};
 
 use vs_core::{error::Failure, id::UploadId};
 use vsd_core::{
     cluster::NodeHost,
-    meta::table::UploadRecord,
+    encode::{planner::keep_planning, worker::keep_encoding},
+    meta::table::{Role, UploadRecord},
     upload::{
         index::keep_indexing,
         lease,
@@ -38,6 +39,17 @@ impl Uploader {
                 |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
             indexer.inner.stop.run_until_cancelled(Box::pin(keep_indexing(indexer.host(), warn))).await
         });
+        if uploader.options().roles.contains(&Role::Worker) {
+            let worker = uploader.clone();
+            uploader.inner.tasks.spawn(async move {
+                let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a rendition");
+                let work = futures::future::join(
+                    keep_planning(worker.host()),
+                    keep_encoding(worker.host(), &worker.inner.ffmpeg, warn),
+                );
+                worker.inner.stop.run_until_cancelled(Box::pin(work)).await
+            });
+        }
         let scanner = uploader.clone();
         uploader.inner.tasks.spawn(async move {
             loop {
@@ -60,7 +72,8 @@ impl Uploader {
             let state = self.meta().read().await?;
             tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node())).map_err(internal_error)?
         };
-        for upload in found.due {
+        let is_uploader = self.options().roles.contains(&Role::Uploader);
+        for upload in found.due.into_iter().filter(|upload| is_uploader || self.inner.spool.offset(*upload) > 0) {
             if !lock(&self.inner.declined).is_declined(upload, self.host().now(), found.takeover_after) {
                 self.spawn_processing(upload);
             }

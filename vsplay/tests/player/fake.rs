@@ -387,6 +387,14 @@ impl Meta for Metadata {
         Err(Status::unimplemented("not needed here"))
     }
 
+    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> RpcResult<v1::AddTrackResponse> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn remove_track(&self, _: Request<v1::RemoveTrackRequest>) -> RpcResult<v1::RemoveTrackResponse> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> RpcResult<v1::GetPartResponse> {
         self.check()?;
         let request = request.into_inner();

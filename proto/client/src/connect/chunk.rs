@@ -176,6 +176,17 @@ impl ChunkClient {
         }
     }
 
+    /// A short answer of the node's gateway, if it has one for this path.
+    pub async fn get_from_gateway(&self, addr: &str, path: &str, deadline: Duration) -> Option<Bytes> {
+        let response = self
+            .send(addr, Method::GET, path, None, no_body(), deadline)
+            .await
+            .ok()
+            .filter(|response| response.status().is_success())?;
+        let body = http_body_util::Limited::new(response.into_body(), CHUNK_BYTES_MAX);
+        Some(timeout(deadline, body.collect()).await.ok()?.ok()?.to_bytes())
+    }
+
     async fn send(
         &self,
         addr: &str,

@@ -149,10 +149,11 @@ fn placement_differs(a: &VideoManifest, b: &VideoManifest) -> bool {
     a.version != b.version || epochs(a) != epochs(b) || addrs(a) != addrs(b)
 }
 
+/// Tracks may come and go, but none has changed.
 fn has_same_bytes(a: &VideoManifest, b: &VideoManifest) -> bool {
     let shape = |part: &PartRef| (part.first_segment, part.segments);
     let same = |a: &Track, b: &Track| {
         a.sha256 == b.sha256 && a.bytes == b.bytes && a.parts.iter().map(shape).eq(b.parts.iter().map(shape))
     };
-    a.asset == b.asset && b.tracks.iter().all(|track| a.track(&track.name).is_some_and(|other| same(other, track)))
+    a.asset == b.asset && b.tracks.iter().all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
 }

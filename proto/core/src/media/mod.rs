@@ -3,3 +3,4 @@
 pub mod boxes;
 pub mod index;
 pub mod picture;
+pub mod rendition;

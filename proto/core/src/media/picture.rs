@@ -63,7 +63,22 @@ pub struct Picture {
     pub hdr: Option<Hdr>,
 }
 
+/// Whether the init segment of a video track asks for a rotation.
+#[must_use]
+pub fn is_turned(init: &[u8]) -> bool {
+    let tail = [b"moov", b"trak", b"tkhd"].into_iter().try_fold(init, find).and_then(<[u8]>::last_chunk::<44>);
+    tail.is_some_and(|matrix| u32_at(matrix, 0) != Some(1 << 16))
+}
+
 impl Picture {
+    /// The nearest even size at the scale `to` / `from`, which is 1 at most.
+    #[must_use]
+    pub fn scaled(self, to: u32, from: u32) -> (u32, u32) {
+        let from = from.max(1);
+        let side = |pixels: u32| ((pixels.saturating_mul(to.min(from)) / from + 1).min(pixels) & !1).max(2);
+        (side(self.width), side(self.height))
+    }
+
     /// Reads the init segment of a video track.
     #[must_use]
     pub fn from_init(init: &[u8]) -> Option<Self> {

@@ -78,6 +78,957 @@ impl Consistency {
         }
     }
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BeginRequest {
+    /// A UUID chosen by the client.
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub file_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub description: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "5")]
+    pub tags: ::prost::alloc::vec::Vec<Tag>,
+    /// 0 if unknown (standard input).
+    #[prost(uint64, tag = "6")]
+    pub size: u64,
+    /// The file's hash, if known. Lets the server detect a duplicate.
+    #[prost(bytes = "vec", tag = "7")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// Empty, "none", "auto" or a list such as "720p,360p". Workers make them once the video is ready.
+    #[prost(string, tag = "8")]
+    pub renditions: ::prost::alloc::string::String,
+    #[prost(bool, tag = "9")]
+    pub drop_original: bool,
+    /// "auto", "replicate:N" or "erasure:K+M".
+    #[prost(string, tag = "10")]
+    pub redundancy: ::prost::alloc::string::String,
+    #[prost(enumeration = "OnDuplicate", tag = "11")]
+    pub on_duplicate: i32,
+    /// When the file was last modified; 0 if unknown.
+    #[prost(uint64, tag = "12")]
+    pub file_modified_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeginResponse {
+    #[prost(message, optional, tag = "1")]
+    pub session: ::core::option::Option<Session>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AppendRequest {
+    /// Needed on the first message only.
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub offset: u64,
+    /// At most 1 MiB.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub data: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AppendResponse {
+    /// All bytes before this offset are durable in the spool.
+    #[prost(uint64, tag = "1")]
+    pub durable_offset: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FinishRequest {
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+    /// The file's length, checked against the spool.
+    #[prost(uint64, tag = "2")]
+    pub size: u64,
+    /// Optional; a mismatch is refused.
+    #[prost(bytes = "vec", tag = "3")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// At most 50, with 15 MiB together. They become tracks, unless the library has the file already.
+    #[prost(message, repeated, tag = "4")]
+    pub sidecars: ::prost::alloc::vec::Vec<Sidecar>,
+}
+/// A file that belongs to the video.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Sidecar {
+    /// Subtitles in WebVTT, or a poster in JPEG, PNG or WebP.
+    #[prost(bytes = "vec", tag = "1")]
+    pub data: ::prost::alloc::vec::Vec<u8>,
+    /// Of subtitles, if known.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SessionRef {
+    /// Any unique prefix of at least 3 characters.
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchRequest {
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Session {
+    #[prost(string, tag = "1")]
+    pub upload: ::prost::alloc::string::String,
+    #[prost(enumeration = "SessionState", tag = "2")]
+    pub state: i32,
+    /// The node that holds the spool.
+    #[prost(uint64, tag = "3")]
+    pub node: u64,
+    #[prost(string, tag = "4")]
+    pub node_addr: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub file_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "7")]
+    pub size: u64,
+    #[prost(uint64, tag = "8")]
+    pub durable_offset: u64,
+    /// Known once the video is listed.
+    #[prost(string, tag = "9")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(bool, tag = "10")]
+    pub deduplicated: bool,
+    /// Progress of the current stage.
+    #[prost(uint64, tag = "11")]
+    pub done: u64,
+    #[prost(uint64, tag = "12")]
+    pub total: u64,
+    /// What `done` and `total` count: bytes, chunks or ms.
+    #[prost(string, tag = "13")]
+    pub unit: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "14")]
+    pub tracks_done: u32,
+    #[prost(uint32, tag = "15")]
+    pub tracks_total: u32,
+    #[prost(uint64, tag = "16")]
+    pub logical_bytes: u64,
+    #[prost(uint64, tag = "17")]
+    pub physical_bytes: u64,
+    #[prost(uint64, tag = "18")]
+    pub duration_ms: u64,
+    #[prost(bytes = "vec", tag = "19")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
+    /// Why the upload ended without tracks.
+    #[prost(message, optional, tag = "20")]
+    pub failure: ::core::option::Option<Failure>,
+    #[prost(uint64, tag = "21")]
+    pub created_at_ms: u64,
+    /// Deadline for resuming; wall time estimated from cluster time.
+    #[prost(uint64, tag = "22")]
+    pub expires_at_ms: u64,
+    #[prost(uint32, tag = "23")]
+    pub quorum: u32,
+    #[prost(uint32, tag = "24")]
+    pub replicas: u32,
+    /// The library had the file in its trash, and has taken it out.
+    #[prost(bool, tag = "25")]
+    pub restored: bool,
+    /// As in Video.
+    #[prost(uint64, tag = "26")]
+    pub missing_ms: u64,
+    /// The SHA-256 of each subtitle track and poster of the finished video.
+    #[prost(bytes = "vec", repeated, tag = "27")]
+    pub sidecar_hashes: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
+    /// Sound or picture that is damaged, or is in the original only.
+    #[prost(string, repeated, tag = "28")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListSessionsRequest {
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Include ended sessions.
+    #[prost(bool, tag = "3")]
+    pub all: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListSessionsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Session>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum OnDuplicate {
+    Skip = 0,
+    New = 1,
+    Error = 2,
+}
+impl OnDuplicate {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Skip => "ON_DUPLICATE_SKIP",
+            Self::New => "ON_DUPLICATE_NEW",
+            Self::Error => "ON_DUPLICATE_ERROR",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ON_DUPLICATE_SKIP" => Some(Self::Skip),
+            "ON_DUPLICATE_NEW" => Some(Self::New),
+            "ON_DUPLICATE_ERROR" => Some(Self::Error),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SessionState {
+    Unspecified = 0,
+    /// Waiting for bytes.
+    Receiving = 1,
+    /// Probing the file's format.
+    Probing = 2,
+    /// Writing the original's chunks.
+    Storing = 3,
+    /// The original is stored on a quorum; segmenting tracks.
+    Processing = 4,
+    Ready = 5,
+    /// The file was rejected; nothing is kept.
+    Rejected = 6,
+    /// The original is kept, but there are no tracks.
+    Failed = 7,
+    Aborted = 8,
+}
+impl SessionState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SESSION_STATE_UNSPECIFIED",
+            Self::Receiving => "SESSION_STATE_RECEIVING",
+            Self::Probing => "SESSION_STATE_PROBING",
+            Self::Storing => "SESSION_STATE_STORING",
+            Self::Processing => "SESSION_STATE_PROCESSING",
+            Self::Ready => "SESSION_STATE_READY",
+            Self::Rejected => "SESSION_STATE_REJECTED",
+            Self::Failed => "SESSION_STATE_FAILED",
+            Self::Aborted => "SESSION_STATE_ABORTED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SESSION_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "SESSION_STATE_RECEIVING" => Some(Self::Receiving),
+            "SESSION_STATE_PROBING" => Some(Self::Probing),
+            "SESSION_STATE_STORING" => Some(Self::Storing),
+            "SESSION_STATE_PROCESSING" => Some(Self::Processing),
+            "SESSION_STATE_READY" => Some(Self::Ready),
+            "SESSION_STATE_REJECTED" => Some(Self::Rejected),
+            "SESSION_STATE_FAILED" => Some(Self::Failed),
+            "SESSION_STATE_ABORTED" => Some(Self::Aborted),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod upload_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Resumable uploads. Data is spooled on the node that handled Begin; the spool's offset is authoritative.
+    #[derive(Debug, Clone)]
+    pub struct UploadClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl UploadClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> UploadClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> UploadClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            UploadClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Starts a session, or resumes the one with this id.
+        pub async fn begin(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BeginRequest>,
+        ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Begin");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Begin"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
+        pub async fn append(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::AppendRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::AppendResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Append");
+            let mut req = request.into_streaming_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Append"));
+            self.inner.streaming(req, path, codec).await
+        }
+        /// All bytes are sent: probe, store and segment the file. Returns at once; Watch reports progress. Idempotent.
+        pub async fn finish(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FinishRequest>,
+        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Finish");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Finish"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// The session's progress until it ends.
+        pub async fn watch(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::Session>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Watch");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Watch"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        pub async fn abort(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SessionRef>,
+        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Abort");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Abort"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn list_sessions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListSessionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListSessionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Upload/ListSessions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "ListSessions"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod upload_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with UploadServer.
+    #[async_trait]
+    pub trait Upload: std::marker::Send + std::marker::Sync + 'static {
+        /// Starts a session, or resumes the one with this id.
+        async fn begin(
+            &self,
+            request: tonic::Request<super::BeginRequest>,
+        ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status>;
+        /// Server streaming response type for the Append method.
+        type AppendStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::AppendResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
+        async fn append(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::AppendRequest>>,
+        ) -> std::result::Result<tonic::Response<Self::AppendStream>, tonic::Status>;
+        /// All bytes are sent: probe, store and segment the file. Returns at once; Watch reports progress. Idempotent.
+        async fn finish(
+            &self,
+            request: tonic::Request<super::FinishRequest>,
+        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status>;
+        /// Server streaming response type for the Watch method.
+        type WatchStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::Session, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// The session's progress until it ends.
+        async fn watch(
+            &self,
+            request: tonic::Request<super::WatchRequest>,
+        ) -> std::result::Result<tonic::Response<Self::WatchStream>, tonic::Status>;
+        async fn abort(
+            &self,
+            request: tonic::Request<super::SessionRef>,
+        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status>;
+        async fn list_sessions(
+            &self,
+            request: tonic::Request<super::ListSessionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListSessionsResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Resumable uploads. Data is spooled on the node that handled Begin; the spool's offset is authoritative.
+    #[derive(Debug)]
+    pub struct UploadServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> UploadServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for UploadServer<T>
+    where
+        T: Upload,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Upload/Begin" => {
+                    #[allow(non_camel_case_types)]
+                    struct BeginSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::UnaryService<super::BeginRequest>
+                    for BeginSvc<T> {
+                        type Response = super::BeginResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BeginRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::begin(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BeginSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/Append" => {
+                    #[allow(non_camel_case_types)]
+                    struct AppendSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::StreamingService<super::AppendRequest>
+                    for AppendSvc<T> {
+                        type Response = super::AppendResponse;
+                        type ResponseStream = T::AppendStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                tonic::Streaming<super::AppendRequest>,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::append(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AppendSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/Finish" => {
+                    #[allow(non_camel_case_types)]
+                    struct FinishSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::UnaryService<super::FinishRequest>
+                    for FinishSvc<T> {
+                        type Response = super::Session;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FinishRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::finish(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FinishSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/Watch" => {
+                    #[allow(non_camel_case_types)]
+                    struct WatchSvc<T: Upload>(pub Arc<T>);
+                    impl<
+                        T: Upload,
+                    > tonic::server::ServerStreamingService<super::WatchRequest>
+                    for WatchSvc<T> {
+                        type Response = super::Session;
+                        type ResponseStream = T::WatchStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::WatchRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::watch(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WatchSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/Abort" => {
+                    #[allow(non_camel_case_types)]
+                    struct AbortSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::UnaryService<super::SessionRef>
+                    for AbortSvc<T> {
+                        type Response = super::Session;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SessionRef>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::abort(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AbortSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/ListSessions" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSessionsSvc<T: Upload>(pub Arc<T>);
+                    impl<
+                        T: Upload,
+                    > tonic::server::UnaryService<super::ListSessionsRequest>
+                    for ListSessionsSvc<T> {
+                        type Response = super::ListSessionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListSessionsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::list_sessions(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSessionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for UploadServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Upload";
+    impl<T> tonic::server::NamedService for UploadServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddTrackRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// As in BeginRequest. Those that browsers need are made too. Ignored with a sidecar.
+    #[prost(string, tag = "2")]
+    pub renditions: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub sidecar: ::core::option::Option<Sidecar>,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddTrackResponse {
+    /// The names of the new tracks; empty if the video lacks none.
+    #[prost(string, repeated, tag = "1")]
+    pub tracks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The job that makes them.
+    #[prost(uint64, optional, tag = "2")]
+    pub job: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemoveTrackRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub track: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemoveTrackResponse {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CountViewRequest {
     /// The full id.
@@ -245,6 +1196,9 @@ pub struct Video {
     /// When the uploaded file was last modified; 0 if unknown.
     #[prost(uint64, tag = "23")]
     pub file_modified_ms: u64,
+    /// When it was last played; 0 if unknown.
+    #[prost(uint64, tag = "24")]
+    pub viewed_at_ms: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Reclaim {
@@ -867,6 +1821,49 @@ pub mod meta_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "PurgeVideo"));
             self.inner.unary(req, path, codec).await
         }
+        /// Adds subtitles or a poster at once, or opens a job that makes renditions. Tracks belong to the asset.
+        pub async fn add_track(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddTrackRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AddTrackResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/AddTrack");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "AddTrack"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn remove_track(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RemoveTrackRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RemoveTrackResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Meta/RemoveTrack");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "RemoveTrack"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn get_manifest(
             &mut self,
             request: impl tonic::IntoRequest<super::GetManifestRequest>,
@@ -1084,6 +2081,21 @@ pub mod meta_server {
             &self,
             request: tonic::Request<super::VideoRef>,
         ) -> std::result::Result<tonic::Response<super::Video>, tonic::Status>;
+        /// Adds subtitles or a poster at once, or opens a job that makes renditions. Tracks belong to the asset.
+        async fn add_track(
+            &self,
+            request: tonic::Request<super::AddTrackRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AddTrackResponse>,
+            tonic::Status,
+        >;
+        async fn remove_track(
+            &self,
+            request: tonic::Request<super::RemoveTrackRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RemoveTrackResponse>,
+            tonic::Status,
+        >;
         async fn get_manifest(
             &self,
             request: tonic::Request<super::GetManifestRequest>,
@@ -1461,6 +2473,92 @@ pub mod meta_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PurgeVideoSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Meta/AddTrack" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddTrackSvc<T: Meta>(pub Arc<T>);
+                    impl<T: Meta> tonic::server::UnaryService<super::AddTrackRequest>
+                    for AddTrackSvc<T> {
+                        type Response = super::AddTrackResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AddTrackRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Meta>::add_track(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddTrackSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Meta/RemoveTrack" => {
+                    #[allow(non_camel_case_types)]
+                    struct RemoveTrackSvc<T: Meta>(pub Arc<T>);
+                    impl<T: Meta> tonic::server::UnaryService<super::RemoveTrackRequest>
+                    for RemoveTrackSvc<T> {
+                        type Response = super::RemoveTrackResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RemoveTrackRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Meta>::remove_track(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RemoveTrackSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -7531,923 +8629,6 @@ pub mod peer_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Peer";
     impl<T> tonic::server::NamedService for PeerServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct BeginRequest {
-    /// A UUID chosen by the client.
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub file_name: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub title: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub description: ::prost::alloc::string::String,
-    #[prost(message, repeated, tag = "5")]
-    pub tags: ::prost::alloc::vec::Vec<Tag>,
-    /// 0 if unknown (standard input).
-    #[prost(uint64, tag = "6")]
-    pub size: u64,
-    /// The file's hash, if known. Lets the server detect a duplicate.
-    #[prost(bytes = "vec", tag = "7")]
-    pub sha256: ::prost::alloc::vec::Vec<u8>,
-    /// Empty, "none" or "auto" in this release.
-    #[prost(string, tag = "8")]
-    pub renditions: ::prost::alloc::string::String,
-    #[prost(bool, tag = "9")]
-    pub drop_original: bool,
-    /// "auto", "replicate:N" or "erasure:K+M".
-    #[prost(string, tag = "10")]
-    pub redundancy: ::prost::alloc::string::String,
-    #[prost(enumeration = "OnDuplicate", tag = "11")]
-    pub on_duplicate: i32,
-    /// When the file was last modified; 0 if unknown.
-    #[prost(uint64, tag = "12")]
-    pub file_modified_ms: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BeginResponse {
-    #[prost(message, optional, tag = "1")]
-    pub session: ::core::option::Option<Session>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AppendRequest {
-    /// Needed on the first message only.
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub offset: u64,
-    /// At most 1 MiB.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub data: ::prost::bytes::Bytes,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AppendResponse {
-    /// All bytes before this offset are durable in the spool.
-    #[prost(uint64, tag = "1")]
-    pub durable_offset: u64,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FinishRequest {
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-    /// The file's length, checked against the spool.
-    #[prost(uint64, tag = "2")]
-    pub size: u64,
-    /// Optional; a mismatch is refused.
-    #[prost(bytes = "vec", tag = "3")]
-    pub sha256: ::prost::alloc::vec::Vec<u8>,
-    /// At most 50, with 15 MiB together. They become tracks, unless the library has the file already.
-    #[prost(message, repeated, tag = "4")]
-    pub sidecars: ::prost::alloc::vec::Vec<Sidecar>,
-}
-/// A file that belongs to the video.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Sidecar {
-    /// Subtitles in WebVTT, or a poster in JPEG, PNG or WebP.
-    #[prost(bytes = "vec", tag = "1")]
-    pub data: ::prost::alloc::vec::Vec<u8>,
-    /// Of subtitles, if known.
-    #[prost(string, tag = "2")]
-    pub language: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SessionRef {
-    /// Any unique prefix of at least 3 characters.
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-    #[prost(bool, tag = "2")]
-    pub dry_run: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WatchRequest {
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Session {
-    #[prost(string, tag = "1")]
-    pub upload: ::prost::alloc::string::String,
-    #[prost(enumeration = "SessionState", tag = "2")]
-    pub state: i32,
-    /// The node that holds the spool.
-    #[prost(uint64, tag = "3")]
-    pub node: u64,
-    #[prost(string, tag = "4")]
-    pub node_addr: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub file_name: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub title: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "7")]
-    pub size: u64,
-    #[prost(uint64, tag = "8")]
-    pub durable_offset: u64,
-    /// Known once the video is listed.
-    #[prost(string, tag = "9")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(bool, tag = "10")]
-    pub deduplicated: bool,
-    /// Progress of the current stage.
-    #[prost(uint64, tag = "11")]
-    pub done: u64,
-    #[prost(uint64, tag = "12")]
-    pub total: u64,
-    /// What `done` and `total` count: bytes, chunks or ms.
-    #[prost(string, tag = "13")]
-    pub unit: ::prost::alloc::string::String,
-    #[prost(uint32, tag = "14")]
-    pub tracks_done: u32,
-    #[prost(uint32, tag = "15")]
-    pub tracks_total: u32,
-    #[prost(uint64, tag = "16")]
-    pub logical_bytes: u64,
-    #[prost(uint64, tag = "17")]
-    pub physical_bytes: u64,
-    #[prost(uint64, tag = "18")]
-    pub duration_ms: u64,
-    #[prost(bytes = "vec", tag = "19")]
-    pub sha256: ::prost::alloc::vec::Vec<u8>,
-    /// Why the upload ended without tracks.
-    #[prost(message, optional, tag = "20")]
-    pub failure: ::core::option::Option<Failure>,
-    #[prost(uint64, tag = "21")]
-    pub created_at_ms: u64,
-    /// Deadline for resuming; wall time estimated from cluster time.
-    #[prost(uint64, tag = "22")]
-    pub expires_at_ms: u64,
-    #[prost(uint32, tag = "23")]
-    pub quorum: u32,
-    #[prost(uint32, tag = "24")]
-    pub replicas: u32,
-    /// The library had the file in its trash, and has taken it out.
-    #[prost(bool, tag = "25")]
-    pub restored: bool,
-    /// As in Video.
-    #[prost(uint64, tag = "26")]
-    pub missing_ms: u64,
-    /// The SHA-256 of each subtitle track and poster of the finished video.
-    #[prost(bytes = "vec", repeated, tag = "27")]
-    pub sidecar_hashes: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
-    /// Sound or picture that is damaged, or is in the original only.
-    #[prost(string, repeated, tag = "28")]
-    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListSessionsRequest {
-    #[prost(uint32, tag = "1")]
-    pub limit: u32,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Include ended sessions.
-    #[prost(bool, tag = "3")]
-    pub all: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListSessionsResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<Session>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum OnDuplicate {
-    Skip = 0,
-    New = 1,
-    Error = 2,
-}
-impl OnDuplicate {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::Skip => "ON_DUPLICATE_SKIP",
-            Self::New => "ON_DUPLICATE_NEW",
-            Self::Error => "ON_DUPLICATE_ERROR",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "ON_DUPLICATE_SKIP" => Some(Self::Skip),
-            "ON_DUPLICATE_NEW" => Some(Self::New),
-            "ON_DUPLICATE_ERROR" => Some(Self::Error),
-            _ => None,
-        }
-    }
-}
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum SessionState {
-    Unspecified = 0,
-    /// Waiting for bytes.
-    Receiving = 1,
-    /// Probing the file's format.
-    Probing = 2,
-    /// Writing the original's chunks.
-    Storing = 3,
-    /// The original is stored on a quorum; segmenting tracks.
-    Processing = 4,
-    Ready = 5,
-    /// The file was rejected; nothing is kept.
-    Rejected = 6,
-    /// The original is kept, but there are no tracks.
-    Failed = 7,
-    Aborted = 8,
-}
-impl SessionState {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::Unspecified => "SESSION_STATE_UNSPECIFIED",
-            Self::Receiving => "SESSION_STATE_RECEIVING",
-            Self::Probing => "SESSION_STATE_PROBING",
-            Self::Storing => "SESSION_STATE_STORING",
-            Self::Processing => "SESSION_STATE_PROCESSING",
-            Self::Ready => "SESSION_STATE_READY",
-            Self::Rejected => "SESSION_STATE_REJECTED",
-            Self::Failed => "SESSION_STATE_FAILED",
-            Self::Aborted => "SESSION_STATE_ABORTED",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "SESSION_STATE_UNSPECIFIED" => Some(Self::Unspecified),
-            "SESSION_STATE_RECEIVING" => Some(Self::Receiving),
-            "SESSION_STATE_PROBING" => Some(Self::Probing),
-            "SESSION_STATE_STORING" => Some(Self::Storing),
-            "SESSION_STATE_PROCESSING" => Some(Self::Processing),
-            "SESSION_STATE_READY" => Some(Self::Ready),
-            "SESSION_STATE_REJECTED" => Some(Self::Rejected),
-            "SESSION_STATE_FAILED" => Some(Self::Failed),
-            "SESSION_STATE_ABORTED" => Some(Self::Aborted),
-            _ => None,
-        }
-    }
-}
-/// Generated client implementations.
-pub mod upload_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Resumable uploads. Data is spooled on the node that handled Begin; the spool's offset is authoritative.
-    #[derive(Debug, Clone)]
-    pub struct UploadClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl UploadClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> UploadClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> UploadClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            UploadClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Starts a session, or resumes the one with this id.
-        pub async fn begin(
-            &mut self,
-            request: impl tonic::IntoRequest<super::BeginRequest>,
-        ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Begin");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Begin"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
-        pub async fn append(
-            &mut self,
-            request: impl tonic::IntoStreamingRequest<Message = super::AppendRequest>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::AppendResponse>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Append");
-            let mut req = request.into_streaming_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Append"));
-            self.inner.streaming(req, path, codec).await
-        }
-        /// All bytes are sent: probe, store and segment the file. Returns at once; Watch reports progress. Idempotent.
-        pub async fn finish(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FinishRequest>,
-        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Finish");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Finish"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// The session's progress until it ends.
-        pub async fn watch(
-            &mut self,
-            request: impl tonic::IntoRequest<super::WatchRequest>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::Session>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Watch");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Watch"));
-            self.inner.server_streaming(req, path, codec).await
-        }
-        pub async fn abort(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SessionRef>,
-        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Upload/Abort");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "Abort"));
-            self.inner.unary(req, path, codec).await
-        }
-        pub async fn list_sessions(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListSessionsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListSessionsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Upload/ListSessions",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "ListSessions"));
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod upload_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with UploadServer.
-    #[async_trait]
-    pub trait Upload: std::marker::Send + std::marker::Sync + 'static {
-        /// Starts a session, or resumes the one with this id.
-        async fn begin(
-            &self,
-            request: tonic::Request<super::BeginRequest>,
-        ) -> std::result::Result<tonic::Response<super::BeginResponse>, tonic::Status>;
-        /// Server streaming response type for the Append method.
-        type AppendStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::AppendResponse, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// Appends data in order; the first message gives the offset. Responses acknowledge durable data.
-        async fn append(
-            &self,
-            request: tonic::Request<tonic::Streaming<super::AppendRequest>>,
-        ) -> std::result::Result<tonic::Response<Self::AppendStream>, tonic::Status>;
-        /// All bytes are sent: probe, store and segment the file. Returns at once; Watch reports progress. Idempotent.
-        async fn finish(
-            &self,
-            request: tonic::Request<super::FinishRequest>,
-        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status>;
-        /// Server streaming response type for the Watch method.
-        type WatchStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::Session, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// The session's progress until it ends.
-        async fn watch(
-            &self,
-            request: tonic::Request<super::WatchRequest>,
-        ) -> std::result::Result<tonic::Response<Self::WatchStream>, tonic::Status>;
-        async fn abort(
-            &self,
-            request: tonic::Request<super::SessionRef>,
-        ) -> std::result::Result<tonic::Response<super::Session>, tonic::Status>;
-        async fn list_sessions(
-            &self,
-            request: tonic::Request<super::ListSessionsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListSessionsResponse>,
-            tonic::Status,
-        >;
-    }
-    /// Resumable uploads. Data is spooled on the node that handled Begin; the spool's offset is authoritative.
-    #[derive(Debug)]
-    pub struct UploadServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> UploadServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for UploadServer<T>
-    where
-        T: Upload,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/vs.v1.Upload/Begin" => {
-                    #[allow(non_camel_case_types)]
-                    struct BeginSvc<T: Upload>(pub Arc<T>);
-                    impl<T: Upload> tonic::server::UnaryService<super::BeginRequest>
-                    for BeginSvc<T> {
-                        type Response = super::BeginResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::BeginRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::begin(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BeginSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Upload/Append" => {
-                    #[allow(non_camel_case_types)]
-                    struct AppendSvc<T: Upload>(pub Arc<T>);
-                    impl<T: Upload> tonic::server::StreamingService<super::AppendRequest>
-                    for AppendSvc<T> {
-                        type Response = super::AppendResponse;
-                        type ResponseStream = T::AppendStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                tonic::Streaming<super::AppendRequest>,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::append(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AppendSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Upload/Finish" => {
-                    #[allow(non_camel_case_types)]
-                    struct FinishSvc<T: Upload>(pub Arc<T>);
-                    impl<T: Upload> tonic::server::UnaryService<super::FinishRequest>
-                    for FinishSvc<T> {
-                        type Response = super::Session;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FinishRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::finish(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FinishSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Upload/Watch" => {
-                    #[allow(non_camel_case_types)]
-                    struct WatchSvc<T: Upload>(pub Arc<T>);
-                    impl<
-                        T: Upload,
-                    > tonic::server::ServerStreamingService<super::WatchRequest>
-                    for WatchSvc<T> {
-                        type Response = super::Session;
-                        type ResponseStream = T::WatchStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::WatchRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::watch(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WatchSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.server_streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Upload/Abort" => {
-                    #[allow(non_camel_case_types)]
-                    struct AbortSvc<T: Upload>(pub Arc<T>);
-                    impl<T: Upload> tonic::server::UnaryService<super::SessionRef>
-                    for AbortSvc<T> {
-                        type Response = super::Session;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SessionRef>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::abort(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AbortSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Upload/ListSessions" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSessionsSvc<T: Upload>(pub Arc<T>);
-                    impl<
-                        T: Upload,
-                    > tonic::server::UnaryService<super::ListSessionsRequest>
-                    for ListSessionsSvc<T> {
-                        type Response = super::ListSessionsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListSessionsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Upload>::list_sessions(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSessionsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for UploadServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "vs.v1.Upload";
-    impl<T> tonic::server::NamedService for UploadServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -3,7 +3,6 @@
 use std::{sync::Arc, time::Duration};
 
 use vs_core::id::{DirId, NodeId};
-use vsd_core::upload::index::keep_indexing;
 use vsd_core::{
     cluster::{MetaState, NodeHost},
     meta::{
@@ -11,6 +10,7 @@ use vsd_core::{
         table::{DirSpec, NodeSpec, Response, Role},
     },
     storage::{Engine, EngineConfig},
+    upload::index::keep_indexing,
 };
 
 use super::{
@@ -92,7 +92,7 @@ pub(crate) fn spec(machine: &Machine) -> NodeSpec {
     NodeSpec {
         addr: machine.addr(),
         zone: machine.zone.clone(),
-        roles: Role::ALL.into(),
+        roles: Role::REGISTERED.into(),
         version: NodeSpec::own_version(),
     }
 }

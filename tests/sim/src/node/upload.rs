@@ -10,7 +10,7 @@ use vs_core::{
 use vsd_core::{
     cluster::{MetaState, NodeHost},
     upload::{
-        host::{ProcessError, Program, UploadEvent, UploadHost},
+        host::{ProcessError, Program, TrackHost, UploadEvent, UploadHost},
         lease::scan_uploads,
         process::{self, UploadOutcome},
         sidecar::Sidecar,
@@ -96,15 +96,9 @@ fn killed() -> ProcessError {
 }
 
 impl UploadHost for SimUploadHost {
-    type Node = Node;
     type UploadSlot = ();
     type SpoolWriter = BytesMut;
     type MediaProcess = SimProcess;
-    type MemoryPermit = ();
-
-    fn node(&self) -> &Node {
-        &self.node
-    }
 
     async fn acquire_slot(&self) {}
 
@@ -176,6 +170,15 @@ impl UploadHost for SimUploadHost {
             pieces.truncate(rng.below(pieces.len()));
         }
         Ok(SimProcess { node: Arc::clone(&self.node), pieces, pause: file.cutting(), ended })
+    }
+}
+
+impl TrackHost for SimUploadHost {
+    type Node = Node;
+    type MemoryPermit = ();
+
+    fn node(&self) -> &Node {
+        &self.node
     }
 
     async fn reserve_memory(&self, _: usize) {}

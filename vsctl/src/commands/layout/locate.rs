@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
-use vs_client::{connect::Client, read::video::VideoManifest};
+use vs_client::{connect::Client, json::video::STATUSES, read::video::VideoManifest};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     group::ChunkGroup,
@@ -21,10 +21,7 @@ use crate::{
     app::App,
     commands::{chunk, node::find::NodeConnection},
     completion, output,
-    tables::{
-        layout::{CHUNK_LOCATIONS, ChunkLocation, ChunkLocationRow},
-        video,
-    },
+    tables::layout::{CHUNK_LOCATIONS, ChunkLocation, ChunkLocationRow},
 };
 
 const AFTER_HELP: &str = "\
@@ -116,7 +113,7 @@ async fn find_on_all_nodes(prefix: &str, app: &App) -> Result<BTreeMap<AssetId, 
 
 async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failure> {
     let mut page_token = String::new();
-    let statuses: Vec<i32> = video::STATUSES.map(Into::into).to_vec();
+    let statuses: Vec<i32> = STATUSES.map(Into::into).to_vec();
     loop {
         let consistency = app.consistency();
         let request = v1::ListVideosRequest {

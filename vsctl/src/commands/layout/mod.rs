@@ -4,7 +4,7 @@ pub(crate) mod locate;
 pub(crate) mod plan;
 
 use clap::{Args, Subcommand};
-use vs_client::connect::Client;
+use vs_client::{connect::Client, json::values::share};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{Epoch, NodeId},
@@ -16,12 +16,9 @@ use super::node::find::fetch_nodes;
 use crate::{
     app::App,
     output::{self, style::Style},
-    tables::{
-        layout::{
-            BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES, NodeBalanceRow,
-            layout_nodes,
-        },
-        values::share,
+    tables::layout::{
+        BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES, NodeBalanceRow,
+        layout_nodes,
     },
 };
 

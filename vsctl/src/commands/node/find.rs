@@ -5,7 +5,10 @@ use std::time::Duration;
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
-use vs_client::connect::{Client, chunk::ChunkClient};
+use vs_client::{
+    connect::{Client, chunk::ChunkClient},
+    json::cluster::NodeRow,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -15,7 +18,6 @@ use vs_wire::v1;
 use crate::{
     app::{App, millis},
     completion,
-    tables::node::NodeRow,
 };
 
 /// How long a node may take to answer a ping.

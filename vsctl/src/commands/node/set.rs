@@ -2,7 +2,7 @@
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::Client;
+use vs_client::{connect::Client, json::cluster::NodeRow};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -15,10 +15,7 @@ use crate::{
     commands::move_plan::RebalancePlan,
     completion,
     output::{self, human::text},
-    tables::{
-        node::{NODES, NodeRow},
-        plan::REBALANCE_PLAN,
-    },
+    tables::{node::NODES, plan::REBALANCE_PLAN},
 };
 
 const SET_AFTER_HELP: &str = "\

@@ -6,7 +6,7 @@ use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
 use serde_json::Value;
-use vs_client::connect::chunk::ChunkClient;
+use vs_client::{connect::chunk::ChunkClient, json::cluster::MemberRow};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -23,10 +23,7 @@ use crate::{
         human::{self, comma_separated, text},
         style::Style,
     },
-    tables::{
-        cluster::MemberRow,
-        node::{NODE_DETAIL, NodeDetailRow, PINGS, PingRow, show_disk, show_latency},
-    },
+    tables::node::{NODE_DETAIL, NodeDetailRow, PINGS, PingRow, show_disk, show_latency},
 };
 
 const SHOW_AFTER_HELP: &str = "\

@@ -17,7 +17,7 @@ pub(crate) mod options;
 pub(crate) mod resume;
 pub(crate) mod send;
 pub(crate) mod session;
-mod sidecars;
+pub(super) mod sidecars;
 pub(crate) mod source;
 mod subtitles;
 
@@ -30,10 +30,10 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
-use vs_client::connect::channel::expect_cluster;
+use vs_client::{connect::channel::expect_cluster, json::values::non_empty};
 use vs_core::error::{ErrorCode, Exit, Failure};
 
-use crate::{app::App, tables::values::non_empty};
+use crate::app::App;
 use batch::{Batch, print_upload_plan, validate_input};
 use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs};
 use limits::RateLimiter;
@@ -72,8 +72,8 @@ pub(crate) struct UploadArgs {
     /// Write the ids of the videos to this file
     #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
     id_file: Option<PathBuf>,
-    /// Further renditions to make; this release makes none
-    #[arg(long, value_name = "none", default_value = "none", hide = true)]
+    /// none, auto or sizes such as 720p,360p
+    #[arg(long, value_name = "LIST", default_value = "none")]
     renditions: String,
     /// Keep the uploaded file as well
     #[arg(long, value_name = "BOOL", default_value_t = true, action = ArgAction::Set, hide_possible_values = true)]
@@ -112,17 +112,13 @@ pub(crate) struct UploadArgs {
 
 pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     UPLOAD_OUTCOMES.check(&app.style)?;
-    if args.renditions != "none" {
-        return Err(Failure::new(ErrorCode::NotSupported, "this release makes no further renditions")
-            .because("every track of the file is kept as it is")
-            .hint("leave `--renditions` out")
-            .into());
-    }
+
     let options = VideoOptions {
         title: args.title,
         description: args.description,
         tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
         keep_original: args.keep_original,
+        renditions: args.renditions,
         redundancy: args.redundancy,
         on_duplicate: args.on_duplicate,
     };

@@ -2,7 +2,7 @@
 
 use std::{io, path::PathBuf, time::Duration};
 
-use vs_client::cli::config_file;
+use vs_client::{cli::config_file, json::values::non_empty};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -28,10 +28,7 @@ use crate::{
         schema::{Column, Schema, keys, row},
         style::Style,
     },
-    tables::{
-        values::non_empty,
-        video::{short_id, truncation_note},
-    },
+    tables::video::{short_id, truncation_note},
 };
 
 /// File name for standard input.

@@ -117,6 +117,7 @@ pub(crate) struct VideoOptions {
     pub(crate) description: String,
     pub(crate) tags: Vec<v1::Tag>,
     pub(crate) keep_original: bool,
+    pub(crate) renditions: String,
     pub(crate) redundancy: Redundancy,
     pub(crate) on_duplicate: OnDuplicate,
 }
@@ -124,6 +125,7 @@ pub(crate) struct VideoOptions {
 impl VideoOptions {
     /// Refuses what the server would refuse, before any byte is sent.
     pub(crate) fn check(&self) -> Result<(), Failure> {
+        vs_core::media::rendition::Rendition::parse_list(&self.renditions)?;
         let longer = |text: &str, max: usize| text.chars().nth(max).is_some();
         let invalid = |what: String| Err(Failure::new(ErrorCode::Invalid, what));
         if self.title.as_deref().is_some_and(|title| longer(title, TITLE_CHARS_MAX)) {
@@ -171,7 +173,7 @@ impl VideoOptions {
             size,
             sha256,
             file_modified_ms: 0,
-            renditions: "none".to_owned(),
+            renditions: self.renditions.clone(),
             drop_original: !self.keep_original,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
@@ -189,6 +191,7 @@ mod tests {
             description: String::new(),
             tags: Vec::new(),
             keep_original: true,
+            renditions: "none".to_owned(),
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
         }

@@ -5,7 +5,11 @@ use std::{path::PathBuf, time::Duration};
 use clap::{Args, Subcommand};
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use futures::future::join_all;
-use vs_client::{cli::OutputFormat, connect::Client};
+use vs_client::{
+    cli::OutputFormat,
+    connect::Client,
+    json::{values::non_empty, video::SessionRow},
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::UploadId,
@@ -25,10 +29,7 @@ use super::{
 use crate::{
     app::App,
     completion, output,
-    tables::{
-        values::non_empty,
-        video::{SESSIONS, SessionRow, short_id},
-    },
+    tables::video::{SESSIONS, short_id},
 };
 
 const AFTER_HELP: &str = "\
@@ -149,6 +150,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         title: non_empty(&session.title),
         description: String::new(),
         tags: Vec::new(),
+        renditions: "none".to_owned(),
         keep_original: true,
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,

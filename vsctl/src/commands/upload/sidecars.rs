@@ -93,6 +93,18 @@ fn subtitle_language(ending: &str) -> Option<String> {
         .map(|language| language.to_639_3().to_owned())
 }
 
+/// One file as it is sent. Without a language, the end of its name tells it.
+pub(crate) fn read_sidecar(path: &Path, language: Option<&str>) -> Result<v1::Sidecar, String> {
+    let name = fold(&path.file_name().unwrap_or_default().to_string_lossy());
+    let language = match language {
+        Some(given) => {
+            subtitle_language(&format!("{}.vtt", fold(given))).ok_or_else(|| format!("`{given}` is no language"))?
+        }
+        None => name.match_indices('.').find_map(|(at, _)| subtitle_language(&name[at + 1..])).unwrap_or_default(),
+    };
+    read_sidecars(&[SidecarFile { path: path.to_owned(), language }]).remove(0)
+}
+
 /// Each file as it is sent, or why it is not.
 pub(super) fn read_sidecars(files: &[SidecarFile]) -> Vec<Result<v1::Sidecar, String>> {
     let mut bytes_left = SIDECAR_BYTES_MAX;

@@ -15,6 +15,7 @@ use uuid::Uuid;
 use vs_client::{
     cli::print_failure,
     connect::{Client, chunk::ChunkClient},
+    json::filter::Filter,
     read::video::VideoManifest,
 };
 use vs_core::{
@@ -28,10 +29,7 @@ use vs_wire::v1;
 use super::targets::{Figure, REQUESTS, UPLOADS, VIEWER_MBIT_S};
 use crate::{
     app::App,
-    commands::{
-        ls::{all_videos, filter::Filter},
-        upload::options::WaitUntil,
-    },
+    commands::{ls::all_videos, upload::options::WaitUntil},
     output::human::{number, text},
     testing::{clips::TestVideos, cluster::Cluster, failover::failover_time, upload::upload_test_video},
 };

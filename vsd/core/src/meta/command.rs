@@ -264,6 +264,41 @@ pub enum Command {
         version: Version,
         term: LeaderTerm,
     },
+    /// Opens a job that makes these renditions. An asset gets one automatic job, so a removed rendition stays away.
+    EncodeRequest {
+        asset: AssetId,
+        renditions: Vec<String>,
+        is_automatic: bool,
+    },
+    /// Begins a version that adds one track, which this node writes.
+    TrackBegin {
+        asset: AssetId,
+        node: NodeId,
+        job: Option<JobId>,
+    },
+    /// The writer is alive, and its job has come this far.
+    TrackRenew {
+        asset: AssetId,
+        version: Version,
+        bytes_done: u64,
+        bytes_total: u64,
+    },
+    /// All chunks of the new track are on a quorum.
+    TrackCommit {
+        asset: AssetId,
+        version: Version,
+        track: Box<Track>,
+    },
+    /// The writer gives up. Its job fails for this reason, or waits for another attempt.
+    TrackAbort {
+        asset: AssetId,
+        version: Version,
+        failure: Option<String>,
+    },
+    TrackRemove {
+        asset: AssetId,
+        track: String,
+    },
     /// Sets the redundancy of a video's content, also for other videos that share it.
     RedundancySet {
         video: VideoId,
@@ -315,6 +350,12 @@ impl Command {
         match self {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
+            Self::EncodeRequest { .. }
+            | Self::TrackBegin { .. }
+            | Self::TrackRenew { .. }
+            | Self::TrackCommit { .. }
+            | Self::TrackAbort { .. }
+            | Self::TrackRemove { .. } => 7,
             Self::Batch { .. } => 6,
             Self::IndexPut { .. } => 5,
             Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,

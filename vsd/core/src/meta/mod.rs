@@ -11,7 +11,7 @@
 //! - State holds codes with parameters and no sentences of its own, so replicas agree although a text was reworded.
 //! - A dead asset stays dead, and no id is allocated twice.
 //! - A listed video's asset is live, and every part of every track of a live asset is in the tables.
-//! - The content of a live asset does not change: a replacement version has the same segments of the same chunks.
+//! - The content of a track does not change: a replacement version has the same segments of the same chunks.
 //! - The layouts that place an asset, and by which its pending version is written, are in the tables.
 //! - A writer with an older ballot changes nothing, and neither does a leader of an older term.
 //! - Cluster time never runs backwards, and a tick applied twice counts once.

@@ -60,7 +60,7 @@ type Read<T> = Result<T, TableError>;
 /// Typed reads of tables. Each fails only when the tables cannot be read.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
-    tables: &'a dyn KvStore,
+    pub(super) tables: &'a dyn KvStore,
 }
 
 impl std::fmt::Debug for View<'_> {

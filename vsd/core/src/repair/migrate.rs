@@ -169,7 +169,7 @@ impl<S: NodeHost> Repairer<S> {
         let Response::Pending { version, ballot, scheme, epoch, .. } = started else { return Ok(SCAN_DELAY_MIN) };
         // Never send nodes a log index older than the pending version's: garbage collection could delete its chunks.
         let Some((context, state)) = self.load_context().await? else { return Ok(SCAN_DELAY_MIN) };
-        let pending = PendingVersion { version, scheme, epoch };
+        let pending = PendingVersion { version, scheme, epoch, lease: None };
         let title = state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
         let what: String = format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
         let bytes_total = asset.tracks.iter().map(|track| track.bytes - track.init.len() as u64).sum();

@@ -136,7 +136,14 @@ impl<S: NodeHost> Repairer<S> {
         if let Some(pending) = asset.pending {
             let version = pending.version;
             let since = *left.entry((asset.id, version)).or_insert(inputs.now);
-            if inputs.now < since.plus_ms(inputs.drop_delay_ms) && self.can_stay_pending(inputs, &asset, pending)? {
+            let stays = match pending.lease {
+                Some(lease) => inputs.now <= lease.until,
+                None => {
+                    inputs.now < since.plus_ms(inputs.drop_delay_ms)
+                        && self.can_stay_pending(inputs, &asset, pending)?
+                }
+            };
+            if stays {
                 return Ok(None);
             }
             let abort = Command::VersionAbort { asset: asset.id, version, term: inputs.context.term };

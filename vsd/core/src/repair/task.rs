@@ -41,7 +41,7 @@ impl TaskKind {
             (JobKind::Repair, _) => Some(Self::Repair),
             (JobKind::Drain, Some(node)) => Some(Self::Drain(node)),
             (JobKind::Move, _) => Some(Self::Move),
-            (JobKind::Drain | JobKind::Remove | JobKind::Migrate, _) => None,
+            (JobKind::Drain | JobKind::Remove | JobKind::Migrate | JobKind::Encode, _) => None,
         }
     }
 

@@ -63,6 +63,7 @@ pub(crate) fn new_job(kind: JobKind) -> JobRecord {
         JobKind::Migrate => "changing the redundancy scheme of videos",
         JobKind::Drain => "draining a node",
         JobKind::Remove => "removing a node",
+        JobKind::Encode => "making renditions",
     };
     JobRecord::new(kind, JobState::Running, what)
 }

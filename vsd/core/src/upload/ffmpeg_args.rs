@@ -1,6 +1,9 @@
 //! The command line of ffmpeg for one pass over a file, for ffmpeg 4.4 and later.
 
-use vs_core::{manifest::TrackKind, media::picture::deinterlace_filter};
+use vs_core::{
+    manifest::TrackKind,
+    media::picture::{Hdr, deinterlace_filter},
+};
 
 use super::track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan};
 
@@ -12,7 +15,7 @@ const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv4
     -sc_threshold 0 -force_key_frames expr:eq(n_forced,0)+gt(floor(t/2),floor(prev_forced_t/2))";
 /// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also keeps edit lists
 /// correct.
-const MUXER: &str = "-strict experimental -movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
+pub(crate) const MUXER: &str = "-strict experimental -movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
     -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
 
 /// Major and minor version of libavformat, which builds from git have too.
@@ -31,6 +34,10 @@ impl FfmpegVersion {
             Some(Self(numbers.next()??, numbers.next()??))
         };
         output.lines().find_map(parse_line).unwrap_or(Self::RELEASE_6_1)
+    }
+
+    pub(crate) fn keep_frame_times(self) -> &'static str {
+        if self < Self::RELEASE_5_1 { "-vsync passthrough" } else { "-fps_mode passthrough" }
     }
 
     /// Whether the exit status 255 means a signal. Since 6.1 it may be an error too, which leaves a message.
@@ -72,6 +79,14 @@ pub fn pass_args(input: &str, media: &MediaPlan, tracks: &[TrackPlan], version: 
         .collect()
 }
 
+/// The end of a filter chain that tone-maps, and the arguments that name its colours.
+pub(crate) fn sdr_args(hdr: Option<Hdr>) -> String {
+    let tags = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
+    hdr.map_or(String::new(), |hdr| {
+        format!(",{},scale=out_color_matrix=bt709:out_range=tv {tags}", hdr.tone_map_filter())
+    })
+}
+
 fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> String {
     let track = &plan.track;
     let copy = match track.codec.as_str() {
@@ -83,13 +98,10 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
         (ConversionMode::Copy, _) => copy.to_owned(),
         (ConversionMode::CopyTrimmed, _) => format!("{copy} -copypriorss 0"),
         (_, TrackKind::Video) => {
-            let timing = if version < FfmpegVersion::RELEASE_5_1 { "-vsync" } else { "-fps_mode" };
+            let timing = version.keep_frame_times();
             let deinterlace = deinterlace_filter(track.width, track.height);
-            let colours = plan.hdr.map_or(String::new(), |hdr| {
-                let tags = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
-                format!(",{},scale=out_color_matrix=bt709:out_range=tv {tags}", hdr.tone_map_filter())
-            });
-            format!("{VIDEO_ENCODER} {timing} passthrough -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}")
+            let colours = sdr_args(plan.hdr);
+            format!("{VIDEO_ENCODER} {timing} -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}")
         }
         (_, TrackKind::Audio) => {
             let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };

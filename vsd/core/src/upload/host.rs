@@ -18,17 +18,32 @@ use super::{
 };
 use crate::cluster::io::NodeHost;
 
-pub trait UploadHost: Send + Sync {
+/// What the writer of a track needs.
+pub trait TrackHost: Send + Sync {
     type Node: NodeHost;
+    /// Held while this part of a track is in memory.
+    type MemoryPermit: Send + Sync;
+
+    fn node(&self) -> &Self::Node;
+
+    /// Waits until this much memory may be used.
+    fn reserve_memory(&self, bytes: usize) -> impl Future<Output = Self::MemoryPermit> + Send;
+
+    /// Simulated files are small, and have smaller chunks.
+    fn chunk_bytes_max(&self) -> usize {
+        CHUNK_BYTES_MAX
+    }
+
+    /// For logs, metrics and traces. Nothing depends on it.
+    fn on_event(&self, event: UploadEvent<'_>);
+}
+
+pub trait UploadHost: TrackHost {
     /// Held while an upload is processed. A node processes few at a time.
     type UploadSlot: Send;
     /// Writes the file to the spool again.
     type SpoolWriter: Send;
     type MediaProcess: Program;
-    /// Held while this part of a track is in memory.
-    type MemoryPermit: Send + Sync;
-
-    fn node(&self) -> &Self::Node;
 
     fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
 
@@ -81,17 +96,6 @@ pub trait UploadHost: Send + Sync {
         media: &MediaPlan,
         tracks: &[TrackPlan],
     ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
-
-    /// Waits until this much memory may be used.
-    fn reserve_memory(&self, bytes: usize) -> impl Future<Output = Self::MemoryPermit> + Send;
-
-    /// Simulated files are small, and have smaller chunks.
-    fn chunk_bytes_max(&self) -> usize {
-        CHUNK_BYTES_MAX
-    }
-
-    /// For logs, metrics and traces. Nothing depends on it.
-    fn on_event(&self, event: UploadEvent<'_>);
 }
 
 /// The result of `work`, unless processing stops first.
@@ -131,6 +135,16 @@ pub enum ProcessError {
     Killed(String),
     /// It cannot be run here.
     NotRunnable(Failure),
+}
+
+impl From<ProcessError> for Failure {
+    fn from(error: ProcessError) -> Self {
+        match error {
+            ProcessError::Failed(why) | ProcessError::TimedOut(why) => Self::new(ErrorCode::MediaRejected, why),
+            ProcessError::Killed(why) => Self::new(ErrorCode::Busy, why),
+            ProcessError::NotRunnable(failure) => failure,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

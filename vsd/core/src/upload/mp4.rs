@@ -215,6 +215,11 @@ impl Header {
     }
 }
 
+/// What the edit list of an init segment adds to every time, in ticks of the track.
+pub(crate) fn edit_shift(init: &[u8]) -> Option<i64> {
+    Some(Header::read(find(init, b"moov")?).ok()?.shift)
+}
+
 /// The ticks per second in an `mdhd` or `mvhd`.
 fn timescale_of(full_box: &[u8]) -> Option<u32> {
     u32_at(full_box, if full_box.first() == Some(&1) { 20 } else { 12 })

@@ -30,7 +30,7 @@ use vs_core::{
 };
 
 use super::{
-    host::{UploadEvent, UploadHost},
+    host::{TrackHost, UploadEvent},
     manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},
 };
 use crate::{
@@ -164,7 +164,7 @@ enum WriterEvent<M> {
     Committed(Result<(), Failure>),
 }
 
-impl<W: UploadHost> TrackWriter<'_, W> {
+impl<W: TrackHost> TrackWriter<'_, W> {
     /// The members of a group that have a node in the layout, and how many of them are a quorum.
     pub(crate) fn copies_and_quorum(&self) -> (usize, usize) {
         let copies = self.scheme.width().min(self.layout.width());

@@ -49,7 +49,7 @@ async fn after_a_failed_sync(root: &Path) {
     let spec = NodeSpec {
         addr: "a:1".to_owned(),
         zone: "default".to_owned(),
-        roles: Role::ALL.into(),
+        roles: Role::REGISTERED.into(),
         version: String::new(),
     };
     let path = held.path.to_string_lossy().into_owned();

@@ -154,7 +154,7 @@ fn spec() -> NodeSpec {
     NodeSpec {
         addr: "127.0.0.1:7499".to_owned(),
         zone: "default".to_owned(),
-        roles: Role::ALL.into(),
+        roles: Role::REGISTERED.into(),
         version: "0.1.0".to_owned(),
     }
 }

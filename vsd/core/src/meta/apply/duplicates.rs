@@ -152,6 +152,7 @@ impl ApplyContext<'_, '_> {
             revision: 1,
             trashed: None,
             views: 0,
+            viewed_ms: None,
             listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
             file_modified_ms: upload.file_modified_ms,
         };

@@ -16,6 +16,7 @@ use crate::meta::{
         clock::ClusterTime,
         counters::{self, Counter},
         events::EventKind,
+        jobs::{JobNote, JobState},
         layouts,
         parts::{IndexPages, MisplacedRows, PartId, Parts},
         rejection::Reason,
@@ -41,6 +42,11 @@ impl ApplyContext<'_, '_> {
         layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
         if let Some(pending) = asset.pending.take() {
             layouts::drop_epoch_ref(self.txn, pending.epoch)?;
+        }
+        if asset.is_finished() {
+            for job in self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(asset.id)) {
+                self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
+            }
         }
         asset.state = AssetState::Dead;
         asset.clear_misplaced();

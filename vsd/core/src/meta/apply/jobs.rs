@@ -60,7 +60,14 @@ impl ApplyContext<'_, '_> {
             JobAction::Retry => return self.job_retry(&job),
             _ if job.state.is_over() => return reject(Reason::JobEnded { job: id }),
             JobAction::Cancel => return self.job_cancel(job),
-            JobAction::Pause => (JobState::Paused, JobNote::Paused),
+            JobAction::Pause => {
+                self.stop_encoding(&job)?;
+                (JobState::Paused, JobNote::Paused)
+            }
+            // it runs once a worker takes it
+            JobAction::Resume if job.kind == JobKind::Encode && job.state != JobState::Running => {
+                (JobState::Waiting, JobNote::Resumed)
+            }
             JobAction::Resume => (self.state_when_resumed(&job)?, JobNote::Resumed),
         };
         if job.state == state { Ok(job_response(&job)) } else { self.change_job(job, state, note) }
@@ -84,7 +91,8 @@ impl ApplyContext<'_, '_> {
             (JobKind::Drain | JobKind::Remove, Some(node)) => {
                 self.node_set_desired_state(node, DesiredState::In)?;
             }
-            (JobKind::Drain | JobKind::Remove, None) => {
+            (JobKind::Drain | JobKind::Remove, None) | (JobKind::Encode, _) => {
+                self.stop_encoding(&job)?;
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
         }
@@ -106,6 +114,7 @@ impl ApplyContext<'_, '_> {
                 self.txn.put::<Assets>(&asset.id, &AssetRecord { no_migration_until: ClusterTime::default(), ..asset });
                 JobState::Waiting
             }
+            (JobKind::Encode, _) => return self.encode_request(job.asset.unwrap_or_default(), &job.renditions, false),
             (JobKind::Move, _) => {
                 self.moves_start()?;
                 JobState::Running
@@ -121,7 +130,7 @@ impl ApplyContext<'_, '_> {
         self.open_job(again).map(|job| job_response(&job))
     }
 
-    fn live_asset(&self, id: Option<AssetId>) -> Result<Option<AssetRecord>, ApplyError> {
+    pub(crate) fn live_asset(&self, id: Option<AssetId>) -> Result<Option<AssetRecord>, ApplyError> {
         let asset = id.map_or(Ok(None), |id| self.view().asset(id))?;
         Ok(asset.filter(|asset| asset.state == AssetState::Live))
     }
@@ -145,7 +154,7 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    fn require_job(&self, id: JobId) -> Result<JobRecord, ApplyError> {
+    pub(crate) fn require_job(&self, id: JobId) -> Result<JobRecord, ApplyError> {
         match self.view().job(id)? {
             Some(job) => Ok(job),
             None => reject(Reason::NoJob { job: id }),
@@ -167,7 +176,7 @@ impl ApplyContext<'_, '_> {
         self.put_job(JobRecord { state, ..job }).map(|job| job_response(&job))
     }
 
-    fn put_job(&mut self, job: JobRecord) -> Result<JobRecord, ApplyError> {
+    pub(crate) fn put_job(&mut self, job: JobRecord) -> Result<JobRecord, ApplyError> {
         let is_over = job.state.is_over();
         let ended_ms = is_over.then_some(self.wall_ms);
         let job = JobRecord { updated_ms: self.wall_ms, ended_ms, log: newest_lines(job.log), ..job };

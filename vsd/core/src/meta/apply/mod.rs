@@ -16,6 +16,7 @@ pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
 pub(crate) mod rejoin;
+pub(crate) mod tracks;
 pub(crate) mod upgrade;
 pub(crate) mod uploads;
 pub(crate) mod versions;
@@ -60,6 +61,12 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
     let response = apply_once(txn, index, entry)?;
     clients::record_response(txn, client, seq, &response)?;
     Ok(response)
+}
+
+/// Whether this state accepts a command.
+pub(crate) fn would_accept(view: &View<'_>, command: Command) -> bool {
+    let answer = apply_once(&mut Txn::new(view.tables), 0, &CommandEntry { wall_ms: 0, client: None, command });
+    answer.is_ok_and(|answer| answer.into_result().is_ok())
 }
 
 /// Applies the command of an entry that is no retry.
@@ -134,6 +141,16 @@ impl ApplyContext<'_, '_> {
                 self.version_commit(*asset, *version, tracks, *term)
             }
             Command::VersionAbort { asset, version, term } => self.version_abort(*asset, *version, *term),
+            Command::EncodeRequest { asset, renditions, is_automatic } => {
+                self.encode_request(*asset, renditions, *is_automatic)
+            }
+            Command::TrackBegin { asset, node, job } => self.track_begin(*asset, *node, *job),
+            Command::TrackRenew { asset, version, bytes_done, bytes_total } => {
+                self.track_renew(*asset, *version, *bytes_done, *bytes_total)
+            }
+            Command::TrackCommit { asset, version, track } => self.track_commit(*asset, *version, track),
+            Command::TrackAbort { asset, version, failure } => self.track_abort(*asset, *version, failure.as_deref()),
+            Command::TrackRemove { asset, track } => self.track_remove(*asset, track),
             Command::RedundancySet { video, redundancy } => self.redundancy_set(*video, *redundancy),
             Command::ViewsAdd { counts } => self.views_add(counts),
             Command::JobPut { job, term } => self.job_put(job, *term),

@@ -59,14 +59,17 @@ impl ApplyContext<'_, '_> {
             Some(_) => return reject(Reason::PartExists { track: part.track, part: part.index }),
             None => {}
         }
-        if is_pending && !part.misplaced.is_empty() {
+        if is_pending && record.track_lease().is_none() && !part.misplaced.is_empty() {
             return reject(Reason::MisplacedReplacement);
         }
         if !is_pending && !matches!(record.status, IngestStatus::Uploading | IngestStatus::Processing) {
             return reject(Reason::AssetComplete { asset });
         }
         self.txn.put::<Parts>(&id, &PartBytes(bytes.to_vec()));
-        self.record_misplaced(record, &part)?;
+        // those of an added track count from its commit on
+        if !is_pending {
+            self.record_misplaced(record, &part)?;
+        }
         Ok(Response::Part { hash })
     }
 

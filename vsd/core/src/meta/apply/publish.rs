@@ -148,7 +148,7 @@ impl ApplyContext<'_, '_> {
         self.check_new_tracks(asset, tracks)
     }
 
-    fn check_new_tracks(&self, asset: &AssetRecord, tracks: &[Track]) -> Result<(), ApplyError> {
+    pub(crate) fn check_new_tracks(&self, asset: &AssetRecord, tracks: &[Track]) -> Result<(), ApplyError> {
         check_count(
             Subject::Tracks,
             asset.tracks.len().saturating_add(tracks.len()),

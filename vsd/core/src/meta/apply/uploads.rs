@@ -100,7 +100,9 @@ impl ApplyContext<'_, '_> {
     }
 
     fn create_asset(&mut self, upload: &UploadRecord) -> Result<(), ApplyError> {
-        let room = self.view().layout(upload.since)?.map_or(0, |layout| layout.width());
+        // decoding a layout costs more than all else of an upload's commands, and only stripes depend on its width
+        let layout = if upload.redundancy == Redundancy::Erasure { self.view().layout(upload.since)? } else { None };
+        let room = layout.map_or(0, |layout| layout.width());
         let asset = AssetRecord {
             id: upload.asset,
             state: AssetState::Open,
@@ -124,6 +126,7 @@ impl ApplyContext<'_, '_> {
             missing_replicas: 0,
             missing_bytes: 0,
             no_migration_until: ClusterTime::default(),
+            has_automatic_job: false,
         };
         layouts::add_epoch_ref(self.txn, upload.since)?;
         self.txn.put::<Assets>(&asset.id, &asset);

@@ -12,6 +12,7 @@ use crate::meta::table::{
     assets::{AssetRecord, Assets, Cleanup, CleanupCursor, PendingVersion},
     clock::LeaderTerm,
     events::EventKind,
+    jobs::{JobRecord, JobState},
     layouts,
     rejection::Reason,
     response::Response,
@@ -32,7 +33,7 @@ impl ApplyContext<'_, '_> {
         }
         let version = asset.highest_version.next();
         asset.highest_version = version;
-        asset.pending = Some(PendingVersion { version, scheme, epoch });
+        asset.pending = Some(PendingVersion { version, scheme, epoch, lease: None });
         layouts::add_epoch_ref(self.txn, epoch)?;
         self.txn.put::<Assets>(&id, &asset);
         Ok(Response::Pending { asset: id, version, ballot: asset.ballot, scheme, epoch })
@@ -50,7 +51,8 @@ impl ApplyContext<'_, '_> {
         if asset.version == version && asset.tracks == tracks {
             return Ok(Response::Done);
         }
-        let Some(pending) = asset.pending.filter(|pending| pending.version == version) else {
+        let Some(pending) = asset.pending.filter(|pending| pending.version == version && pending.lease.is_none())
+        else {
             return reject(Reason::VersionNotPending { asset: id, version });
         };
         self.check_same_content(&asset, pending, tracks)?;
@@ -91,6 +93,10 @@ impl ApplyContext<'_, '_> {
         let dropped = asset.pending.take();
         self.txn.put::<Assets>(&asset.id, &asset);
         if let Some(pending) = dropped {
+            let job = pending.lease.and_then(|lease| lease.job).map_or(Ok(None), |job| self.view().job(job))?;
+            if let Some(job) = job.filter(|job| job.state == JobState::Running) {
+                self.put_job(JobRecord { state: JobState::Waiting, ..job })?;
+            }
             layouts::drop_epoch_ref(self.txn, pending.epoch)?;
             self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
             layouts::prune_unused(self.txn)?;

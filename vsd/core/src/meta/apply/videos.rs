@@ -121,9 +121,11 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn views_add(&mut self, counts: &BTreeMap<VideoId, u64>) -> ApplyResult {
         check_count(Subject::Videos, counts.len(), usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX))?;
+        let viewed_ms = self.view().upgrade()?.has_track_changes().then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {
                 video.views = video.views.saturating_add(*count);
+                video.viewed_ms = viewed_ms;
                 self.txn.put::<Videos>(id, &video);
             }
         }

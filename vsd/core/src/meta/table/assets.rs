@@ -10,7 +10,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, Epoch, UploadId, Version},
+    id::{AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version},
     layout::Scheme,
     manifest::{ManifestHead, Track},
 };
@@ -69,6 +69,17 @@ pub struct PendingVersion {
     pub scheme: Scheme,
     /// The epoch that places it.
     pub epoch: Epoch,
+    /// Set if it adds a track; otherwise the leader writes it by another scheme.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lease: Option<TrackLease>,
+}
+
+/// Who writes a new track, and until when nobody else may.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrackLease {
+    pub node: NodeId,
+    pub job: Option<JobId>,
+    pub until: ClusterTime,
 }
 
 /// Format and streams of the uploaded file.
@@ -156,6 +167,9 @@ pub struct AssetRecord {
     #[serde(default)]
     #[serde(rename = "left_alone_until")]
     pub no_migration_until: ClusterTime,
+    /// The job for the renditions of its upload, and those that browsers need, was opened.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_automatic_job: bool,
 }
 
 impl AssetRecord {
@@ -168,6 +182,11 @@ impl AssetRecord {
             placement_epoch: self.placement_epoch,
             tracks: self.tracks,
         })
+    }
+
+    /// The writer of the track that is being added.
+    pub(crate) fn track_lease(&self) -> Option<TrackLease> {
+        self.pending?.lease
     }
 
     /// Whether any replica is missing or on a handoff node.
@@ -297,6 +316,7 @@ mod tests {
             parts: vec![],
         };
         AssetRecord {
+            has_automatic_job: true,
             id: AssetId(id),
             state: AssetState::Live,
             status: IngestStatus::Failed { reason: text.to_owned() },
@@ -304,6 +324,7 @@ mod tests {
             version: Version(1),
             highest_version: Version(number),
             pending: Some(PendingVersion {
+                lease: None,
                 version: Version(number),
                 scheme: Scheme::Erasure { data: 3, parity: 2 },
                 epoch: Epoch(number),

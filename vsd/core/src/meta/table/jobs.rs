@@ -1,7 +1,7 @@
 //! Jobs: long tasks of the cluster that are running or ended lately, with their progress.
 //!
-//! A job reports work and does not drive it: the leader plans from the state of the cluster, and of jobs it only reads
-//! whether they are paused. Drain and remove jobs follow the desired state of their node: both change in one step.
+//! Workers take their work from encode jobs. Other jobs only report: the leader plans from the state of the cluster, and
+//! reads whether they are paused. Drain and remove jobs follow the desired state of their node: both change in one step.
 
 use std::{borrow::Cow, fmt};
 
@@ -33,6 +33,8 @@ pub enum JobKind {
     Drain,
     /// A node is removed, once it is drained.
     Remove,
+    /// Workers make renditions of an asset.
+    Encode,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,6 +74,12 @@ pub enum JobNote {
     NodeGivenUp {
         node: NodeId,
     },
+    TakenBy {
+        node: NodeId,
+    },
+    TrackAdded {
+        track: String,
+    },
     /// Also a code that only a newer build knows.
     #[serde(skip)]
     Text(String),
@@ -88,6 +96,8 @@ impl fmt::Display for JobNote {
             Self::RetryOf { job } => write!(f, "retry of job {job}"),
             Self::NodeRemoved { node } => write!(f, "{node} was removed"),
             Self::NodeGivenUp { node } => write!(f, "{node} was removed, and the chunks on it were given up"),
+            Self::TakenBy { node } => write!(f, "taken by {node}"),
+            Self::TrackAdded { track } => write!(f, "{track} is ready"),
             Self::Text(text) => f.write_str(text),
         }
     }
@@ -114,10 +124,10 @@ pub struct JobRecord {
     /// What the leader says of it, in one line. Drain and remove jobs have none: [`Self::title`] words them.
     #[serde(rename = "what")]
     pub description: String,
-    /// The node that is drained or removed.
+    /// The node that is drained or removed, or that encodes.
     #[serde(default)]
     pub node: Option<NodeId>,
-    /// The asset that is migrated.
+    /// The asset that is migrated or encoded.
     #[serde(default)]
     pub asset: Option<AssetId>,
     /// The job that it waits for.
@@ -127,6 +137,9 @@ pub struct JobRecord {
     /// What happened and when by the wall clock, oldest first.
     #[serde(default)]
     pub log: Vec<(u64, JobNote)>,
+    /// The names of the tracks that it encodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub renditions: Vec<String>,
 }
 
 impl JobRecord {
@@ -150,6 +163,7 @@ impl JobRecord {
             asset: None,
             depends_on: None,
             log: Vec::new(),
+            renditions: Vec::new(),
         }
     }
 
@@ -159,6 +173,7 @@ impl JobRecord {
         match (self.kind, self.node) {
             (JobKind::Drain, Some(node)) if self.description.is_empty() => format!("drain {node}").into(),
             (JobKind::Remove, Some(node)) if self.description.is_empty() => format!("remove {node}").into(),
+            (JobKind::Encode, _) => format!("{}: {}", self.renditions.join(", "), self.description).into(),
             _ => self.description.as_str().into(),
         }
     }
@@ -192,6 +207,7 @@ mod tests {
 
     fn job(id: u64, number: u64, what: String) -> (JobId, JobRecord) {
         let record = JobRecord {
+            renditions: vec!["720p".to_owned()],
             id: JobId(id),
             kind: [JobKind::Drain, JobKind::Remove, JobKind::Migrate][usize::from(number.to_le_bytes()[0]) % 3],
             state: JobState::Cancelled,

@@ -25,10 +25,14 @@ pub enum Role {
     Metadata,
     Storage,
     Uploader,
+    Gateway,
+    Worker,
 }
 
 impl Role {
-    pub const ALL: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
+    pub const ALL: [Self; 5] = [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker];
+    /// The roles in the log. No rule depends on the others, and earlier builds cannot decode them: heartbeats tell them.
+    pub const REGISTERED: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
 
     #[must_use]
     pub fn as_str(self) -> &'static str {
@@ -36,6 +40,8 @@ impl Role {
             Self::Metadata => "metadata",
             Self::Storage => "storage",
             Self::Uploader => "uploader",
+            Self::Gateway => "gateway",
+            Self::Worker => "worker",
         }
     }
 }
@@ -193,7 +199,7 @@ mod tests {
 
     fn node(id: u64, text: &str) -> (NodeId, NodeRecord) {
         let text = || text.to_owned();
-        let spec = NodeSpec { addr: text(), zone: text(), roles: Role::ALL.into(), version: text() };
+        let spec = NodeSpec { addr: text(), zone: text(), roles: Role::REGISTERED.into(), version: text() };
         let record = NodeRecord {
             zone_override: Some(text()),
             weight_milli_override: u32::try_from(id).ok(),

@@ -104,7 +104,14 @@ reasons! {
     LastMetadataNode { node: NodeId, other: Option<NodeId> } = Conflict,
         "{node} is the last node with the metadata role";
 
+    // tracks of a finished asset
+    UpgradeUnfinished = Busy, "the cluster has not finished its upgrade";
+    AssetMoving { asset: AssetId } = Busy, "the chunks of {asset} move to other nodes first";
+    NoTrack { track: String } = NotFound, "no track `{track}`";
+    TrackNeeded { track: String } = Conflict, "track {track} is the video itself, and goes only with it";
+
     // jobs
+    JobNotWaiting { job: JobId } = Conflict, "job {job} does not wait for a worker";
     NoJob { job: JobId } = NotFound, "no job {job}";
     JobLimit { limit: usize } = Busy, "{limit} jobs are open, which is the limit";
     JobEnded { job: JobId } = Conflict, "job {job} has ended";

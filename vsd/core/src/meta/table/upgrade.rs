@@ -6,7 +6,7 @@ use vs_core::{id::VideoId, limit::TRACKS_MAX};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 6;
+pub const COMMAND_VERSION: u32 = 7;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -27,6 +27,12 @@ impl Default for UpgradeRecord {
 }
 
 impl UpgradeRecord {
+    /// Whether tracks can be added and removed, and videos keep the time of their last view.
+    #[must_use]
+    pub fn has_track_changes(&self) -> bool {
+        self.version >= 7
+    }
+
     /// Whether the log takes batches, and an edit leaves the indexes alone that it does not change.
     #[must_use]
     pub fn has_batches(&self) -> bool {

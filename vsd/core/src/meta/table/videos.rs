@@ -47,6 +47,9 @@ pub struct VideoRecord {
     /// When the file was last modified, in wall time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_modified_ms: Option<u64>,
+    /// Wall time of the last view; none before command version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub viewed_ms: Option<u64>,
 }
 
 impl VideoRecord {
@@ -232,6 +235,7 @@ mod tests {
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
+            viewed_ms: None,
             listed_index: None,
             id: VideoId::from_random(id),
             asset: AssetId(asset),

@@ -12,11 +12,6 @@ pub(crate) mod rules;
 pub(crate) mod upgrade;
 pub(crate) mod versions;
 
-use crate::meta::apply::apply;
-use crate::meta::apply::is_housekeeping_due;
-use crate::meta::table::{
-    AssetRecord, DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo, TICK_MS_MAX, TrackOptions,
-};
 use std::collections::BTreeMap;
 
 use uuid::Uuid;
@@ -30,6 +25,12 @@ use vs_core::{
 };
 
 use super::*;
+use crate::meta::{
+    apply::{apply, is_housekeeping_due},
+    table::{
+        AssetRecord, DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo, TICK_MS_MAX, TrackOptions,
+    },
+};
 
 /// A state machine in memory.
 #[derive(Default)]
@@ -97,7 +98,7 @@ pub(crate) fn spec() -> NodeSpec {
     NodeSpec {
         addr: "127.0.0.1:7400".to_owned(),
         zone: "default".to_owned(),
-        roles: Role::ALL.into(),
+        roles: Role::REGISTERED.into(),
         version: "0.1.0".to_owned(),
     }
 }

@@ -28,7 +28,7 @@ fn refused_node_job_step_is_retried_slowly_and_logged_once() {
     let reported =
         removal.log.iter().filter(|(_, line)| line.to_string() == "n1 is the last node with the metadata role");
     assert_eq!((reported.count(), removal.state), (1, JobState::Running));
-    cluster.run(roles(Role::ALL.into()));
+    cluster.run(roles(Role::REGISTERED.into()));
     removals(35);
     assert_eq!(cluster.jobs().pop().map(|job| job.state), Some(JobState::Done));
 }

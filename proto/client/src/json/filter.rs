@@ -13,9 +13,9 @@ use vs_core::{
 };
 use vs_wire::v1::{self, VideoStatus};
 
-use crate::{
-    output::human,
-    tables::video::{STATUSES, VIDEOS, status_names, tag_text},
+use super::{
+    values::{keys, time_ms},
+    video::{STATUSES, VideoRow, status_names, tag_text},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +55,7 @@ struct Condition {
 
 /// The conditions of `--filter`.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Filter {
+pub struct Filter {
     conditions: Vec<Condition>,
     tags: Vec<(String, Option<String>)>,
     /// Folded.
@@ -63,7 +63,7 @@ pub(crate) struct Filter {
 }
 
 impl Filter {
-    pub(crate) fn parse(text: &str) -> Result<Self, Failure> {
+    pub fn parse(text: &str) -> Result<Self, Failure> {
         let mut filter = Self::default();
         for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
             filter.add(part)?;
@@ -78,7 +78,7 @@ impl Filter {
             self.tags.push((name.to_owned(), value.map(str::to_owned)));
             return Ok(());
         }
-        let keys = (VIDEOS.keys)();
+        let keys = keys::<VideoRow>();
         if !keys.iter().any(|known| known == key) {
             return Err(invalid(part, &format!("the keys are tag, {}", keys.join(", "))));
         }
@@ -94,8 +94,20 @@ impl Filter {
         Ok(())
     }
 
+    /// The request for a page of what may match.
+    pub fn request(&self, limit: u32, page_token: String) -> v1::ListVideosRequest {
+        v1::ListVideosRequest {
+            limit,
+            page_token,
+            statuses: self.statuses(),
+            words: self.words(),
+            newest_first: true,
+            ..Default::default()
+        }
+    }
+
     /// The statuses to ask the server for. Empty without a condition on the status, which means all but trashed.
-    pub(crate) fn statuses(&self) -> Vec<i32> {
+    fn statuses(&self) -> Vec<i32> {
         let mut on_status = self.conditions.iter().filter(|condition| condition.key == "status").peekable();
         if on_status.peek().is_none() {
             return Vec::new();
@@ -113,7 +125,7 @@ impl Filter {
     }
 
     /// Texts that every match has.
-    pub(crate) fn words(&self) -> Vec<String> {
+    fn words(&self) -> Vec<String> {
         let of_title = self.conditions.iter().filter_map(|condition| {
             match (condition.key.as_str(), condition.op, &condition.operand) {
                 ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => Some(text.clone()),
@@ -125,7 +137,7 @@ impl Filter {
     }
 
     /// Whether to list a video; `row` is the same video as JSON.
-    pub(crate) fn matches(&self, video: &v1::Video, row: &Value) -> bool {
+    pub fn matches(&self, video: &v1::Video, row: &Value) -> bool {
         let holds = |condition: &Condition| condition.holds(&row[condition.key.as_str()]);
         let tagged = |(key, value): &(String, Option<String>)| {
             video.tags.iter().any(|tag| {
@@ -136,7 +148,7 @@ impl Filter {
     }
 
     /// Also requires each of these words, in any case, in the title, the description, a tag or the name of the file.
-    pub(crate) fn with_words(self, words: &[String]) -> Self {
+    pub fn with_words(self, words: &[String]) -> Self {
         Self { words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(), ..self }
     }
 
@@ -187,13 +199,13 @@ fn parse_operand(key: &str, value: &str) -> Result<Operand, String> {
         "duration_ms" | "missing_ms" => match number {
             Ok(ms) => Ok(Operand::Number(ms)),
             Err(_) => parse_duration(value)
-                .map(|duration| Operand::Number(crate::app::millis(duration)))
+                .map(|duration| Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)))
                 .map_err(|error| error.to_string()),
         },
         "logical_bytes" | "physical_bytes" => {
             parse_bytes(value).map(Operand::Number).map_err(|error| error.to_string())
         }
-        "created_at" => time(value).map(Operand::Text),
+        "created_at" | "last_viewed_at" => time(value).map(Operand::Text),
         _ => Ok(Operand::Text(value.to_owned())),
     }
 }
@@ -215,15 +227,15 @@ fn invalid(part: &str, why: &str) -> Failure {
 
 /// The key of `--sort`; a leading `-` means descending. Equal rows keep the order of the server.
 #[derive(Clone, Debug)]
-pub(crate) struct Sort {
+pub struct Sort {
     key: String,
     descending: bool,
 }
 
 impl Sort {
-    pub(crate) fn parse(text: &str) -> Result<Self, Failure> {
+    pub fn parse(text: &str) -> Result<Self, Failure> {
         let name = text.strip_prefix('-').unwrap_or(text);
-        let keys = (VIDEOS.keys)();
+        let keys = keys::<VideoRow>();
         match keys.iter().find(|key| *key == name) {
             Some(key) => Ok(Self { key: key.clone(), descending: text.starts_with('-') }),
             None => Err(Failure::new(ErrorCode::Invalid, format!("no key `{name}` to sort by"))
@@ -232,10 +244,10 @@ impl Sort {
         }
     }
 
-    pub(crate) fn apply(&self, rows: &mut [Value]) {
+    pub fn apply(&self, rows: &mut [Value]) {
         let by_key = |a: &Value, b: &Value| {
             let order = match self.key.as_str() {
-                "created_at" => human::time_ms(a, &self.key).cmp(&human::time_ms(b, &self.key)),
+                "created_at" | "last_viewed_at" => time_ms(a, &self.key).cmp(&time_ms(b, &self.key)),
                 key => compare(&a[key], &b[key]),
             };
             if self.descending { order.reverse() } else { order }
@@ -254,7 +266,6 @@ fn compare(a: &Value, b: &Value) -> Ordering {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tables::video::VideoRow;
 
     fn row(video: &v1::Video) -> Value {
         serde_json::to_value(VideoRow::new(video)).unwrap()

@@ -1,0 +1,154 @@
+//! `vsctl ls`: lists videos, with filters, sorting and pages, once or whenever they change.
+
+use std::{
+    collections::HashMap,
+    io::{self, IsTerminal},
+    time::Duration,
+};
+
+use clap::Args;
+use serde_json::Value;
+use vs_client::{
+    cli::OutputFormat,
+    connect::Client,
+    json::{
+        filter::{Filter, Sort},
+        query::{PageToken, Query, row},
+    },
+};
+use vs_core::{
+    error::{Exit, Failure},
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    output::{self, style::CLEAR},
+    tables::video::VIDEOS,
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl ls --filter 'status=ready,views>1000' --sort -views
+  vsctl ls -q --filter tag=genre=short | xargs -n1 vsctl download
+
+Keys: id title status duration_ms views scheme logical_bytes physical_bytes
+created_at last_viewed_at tracks width height missing_ms, and tag=K or tag=K=V.
+Operators: = != > >= < <= and ~ for contains. The trash is listed with
+status=trashed only.";
+
+pub(crate) const FIND_AFTER_HELP: &str = "\
+Examples:
+  vsctl find matrix
+  vsctl find holiday 2019 --sort title";
+
+/// How often `--watch` reads the list.
+const WATCH_INTERVAL: Duration = Duration::from_secs(2);
+
+/// List videos, newest first
+#[derive(Args, Debug, Default)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct LsArgs {
+    /// Only videos with all these words in title, description, tags or file name
+    #[arg(value_name = "WORD")]
+    words: Vec<String>,
+    /// List only videos for which all of these hold
+    #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
+    filter: String,
+    /// Sort by this key; -KEY for the greatest first
+    #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
+    sort: Option<String>,
+    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: Option<u32>,
+    /// Continue from the previous page's `next` token
+    #[arg(long, value_name = "TOKEN")]
+    page_token: Option<String>,
+    /// Follow changes until interrupted
+    #[arg(short, long)]
+    pub(crate) watch: bool,
+    /// Draw the poster of each video
+    #[arg(long, conflicts_with = "watch")]
+    posters: bool,
+}
+
+impl LsArgs {
+    pub(super) fn whole_trash() -> Self {
+        Self { filter: "status=trashed".to_owned(), limit: Some(u32::MAX), ..Self::default() }
+    }
+}
+
+pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
+    VIDEOS.check(&app.style)?;
+    let query = Query {
+        filter: Filter::parse(&args.filter)?.with_words(&args.words),
+        sort: args.sort.as_deref().map(Sort::parse).transpose()?,
+        limit: usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX),
+        from: args.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
+    };
+    if args.watch {
+        return watch(&query, app).await;
+    }
+    let listed = query.fetch(|request| fetch_page(request, app)).await?;
+    app.print_staleness(listed.age_ms);
+    let next = listed.next.map(|token| token.to_text());
+    if args.posters {
+        super::posters::draw(&listed.items, app).await?;
+    } else {
+        output::list(&app.style, &VIDEOS, &listed.items, next.as_deref())?;
+    }
+    app.print_next_page(next.as_deref());
+    if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty() {
+        app.print_message(match args.words.is_empty() {
+            true => "no videos yet; upload one: `vsctl upload FILE`",
+            false => "no video has all these words",
+        });
+    }
+    Ok(Exit::Ok)
+}
+
+/// Redraws the list on a terminal. Otherwise writes the changed videos, or the whole list again if the format is a document.
+async fn watch(query: &Query, app: &App) -> anyhow::Result<Exit> {
+    let redraw = app.style.is_for_people() && io::stdout().is_terminal();
+    let mut known: Option<HashMap<String, Value>> = None;
+    loop {
+        let items = query.fetch(|request| fetch_page(request, app)).await?.items;
+        let is_new = |item: &&Value| {
+            let id = item["id"].as_str().unwrap_or_default();
+            known.as_ref().is_none_or(|known| known.get(id) != Some(item))
+        };
+        let changed: Vec<_> = items.iter().filter(is_new).cloned().collect();
+        let is_first = known.is_none();
+        let fewer = known.as_ref().is_some_and(|known| known.len() > items.len());
+        if redraw && (is_first || fewer || !changed.is_empty()) {
+            output::write(CLEAR)?;
+            output::list(&app.style, &VIDEOS, &items, None)?;
+        } else if is_first || (app.style.is_document() && (fewer || !changed.is_empty())) {
+            output::list(&app.style, &VIDEOS, &items, None)?;
+        } else if !changed.is_empty() && !redraw {
+            output::append(&app.style, &VIDEOS, &changed)?;
+        }
+        known =
+            Some(items.into_iter().map(|item| (item["id"].as_str().unwrap_or_default().to_owned(), item)).collect());
+        tokio::time::sleep(WATCH_INTERVAL).await;
+    }
+}
+
+async fn fetch_page(request: v1::ListVideosRequest, app: &App) -> Result<v1::ListVideosResponse, Failure> {
+    let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+    app.query("ListVideos", v1::ListVideosRequest { consistency: app.consistency(), ..request }, list).await
+}
+
+/// Every video that matches, newest first.
+pub(crate) async fn all_videos(filter: &Filter, app: &App) -> Result<Vec<v1::Video>, Failure> {
+    let (mut videos, mut token) = (Vec::new(), String::new());
+    loop {
+        let page = fetch_page(filter.request(PAGE_ITEMS_MAX, token), app).await?;
+        videos.extend(page.items.into_iter().filter(|video| filter.matches(video, &row(video))));
+        token = page.next_page_token;
+        if token.is_empty() {
+            return Ok(videos);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! `vsctl ls --posters`: each video with a small picture in half blocks, which a gateway makes.
+
+use futures::{StreamExt, stream};
+use serde_json::Value;
+use vs_client::connect::chunk::ChunkClient;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::{app::App, output, tables::video::VIDEOS};
+
+const PPM_HEADER: &[u8] = b"P6\n32 18\n255\n";
+const COLUMNS: usize = 32;
+const IN_FLIGHT: usize = 4;
+
+pub(super) async fn draw(videos: &[Value], app: &App) -> anyhow::Result<()> {
+    if !app.style.is_for_people() {
+        return Err(Failure::new(ErrorCode::Invalid, "posters are drawn only in a table")
+            .hint("leave out `-o`")
+            .into());
+    }
+    let mut nodes = app.stale_status().await?.nodes.into_iter();
+    let gateway =
+        nodes.find(|node| node.state == "up" && node.roles.iter().any(|role| role == "gateway")).ok_or_else(|| {
+            Failure::new(ErrorCode::NotSupported, "no node with the role `gateway` is up")
+                .hint("see their roles: `vsctl node ls`")
+        })?;
+    let http = ChunkClient::new();
+    let fetch = async |video: &Value| {
+        let path = format!("/videos/{}/thumbnail.ppm", video["id"].as_str().unwrap_or_default());
+        http.get_from_gateway(&gateway.addr, &path, app.call_timeout()).await.unwrap_or_default()
+    };
+    let mut posters = stream::iter(videos).map(fetch).buffered(IN_FLIGHT).zip(stream::iter(videos));
+    while let Some((ppm, video)) = posters.next().await {
+        let facts = ["title", "id", "duration_ms", "status", "tags"].into_iter().filter_map(|key| VIDEOS.column(key));
+        let mut facts = facts.map(|column| column.show(video, &app.style));
+        let mut text = String::new();
+        for rows in ppm.strip_prefix(PPM_HEADER).unwrap_or_default().as_chunks().0.chunks_exact(2 * COLUMNS) {
+            let cell = |([r, g, b], [r2, g2, b2]): (&[u8; 3], &[u8; 3])| {
+                format!("\x1b[38;2;{r};{g};{b};48;2;{r2};{g2};{b2}m▀")
+            };
+            text.extend(rows.iter().zip(&rows[COLUMNS..]).map(cell));
+            text += &format!("\x1b[0m  {}\n", facts.next().unwrap_or_default());
+        }
+        text.extend(facts.map(|fact| format!("{:COLUMNS$}  {fact}\n", "")));
+        output::write(&(text + "\n"))?;
+    }
+    Ok(())
+}

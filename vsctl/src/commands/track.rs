@@ -1,0 +1,181 @@
+//! `vsctl track …`: list, add and remove the tracks of a video.
+
+use std::path::Path;
+
+use clap::{Args, Subcommand};
+use clap_complete::ArgValueCompleter;
+use serde_json::Value;
+use vs_client::{connect::Client, json::video::TrackRow};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::JobId,
+    media::rendition::Rendition,
+};
+use vs_wire::v1;
+
+use super::{job, upload::sidecars::read_sidecar};
+use crate::{
+    app::App,
+    completion,
+    output::{
+        self,
+        human::{self, number},
+        schema::{Column, Schema, keys, row},
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl track ls @last
+  vsctl track add @last auto";
+
+const LS_AFTER_HELP: &str = "\
+Examples:
+  vsctl track ls 8f3c2a1e
+  vsctl track ls @last -o json";
+
+const ADD_AFTER_HELP: &str = "\
+Examples:
+  vsctl track add 8f3c2a1e 720p,360p --wait
+  vsctl track add @last film.de.srt";
+
+const RM_AFTER_HELP: &str = "\
+Examples:
+  vsctl track rm 8f3c2a1e 1080p
+  vsctl track rm @last s1 --yes";
+
+/// Add and remove renditions, subtitles and posters
+#[derive(Debug, Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) enum TrackCommand {
+    /// List the tracks of a video
+    #[command(alias = "list", after_help = LS_AFTER_HELP)]
+    Ls(VideoArg),
+    /// Make renditions, or add subtitles or a poster
+    #[command(after_help = ADD_AFTER_HELP)]
+    Add(AddArgs),
+    /// Remove a track; asks first unless it is a rendition
+    #[command(aliases = ["delete", "remove"], after_help = RM_AFTER_HELP)]
+    Rm {
+        #[command(flatten)]
+        video: VideoArg,
+        /// Its name in `vsctl track ls`
+        track: String,
+    },
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct VideoArg {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    id: String,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct AddArgs {
+    #[command(flatten)]
+    video: VideoArg,
+    /// auto, a list such as 720p,360p,a0-aac, or a file
+    what: String,
+    /// Of subtitles [default: by the file's name]
+    #[arg(long, value_name = "CODE")]
+    language: Option<String>,
+    /// Wait until the renditions are made
+    #[arg(long)]
+    wait: bool,
+}
+
+impl TrackCommand {
+    pub(crate) fn waits(&self) -> bool {
+        matches!(self, Self::Add(AddArgs { wait: true, .. }))
+    }
+}
+
+static TRACKS: Schema = Schema {
+    id: "name",
+    keys: keys::<TrackRow>,
+    columns: &[
+        Column::text("name", "TRACK"),
+        Column::text("kind", "KIND"),
+        Column::text("codec", "CODEC"),
+        Column::custom("width", "PICTURE", |track, _| show_picture(track)),
+        Column::text("language", "LANGUAGE"),
+        Column::custom("bitrate_bps", "BITRATE", |track, _| human::bitrate(number(track, "bitrate_bps"))).right(),
+        Column::bytes("bytes", "SIZE"),
+    ],
+};
+
+fn show_picture(track: &Value) -> String {
+    track["width"].as_u64().map_or_else(|| human::NOTHING.to_owned(), |width| format!("{width}x{}", track["height"]))
+}
+
+row! {
+    struct ChangeRow(tracks: Vec<String>, job: Option<JobId>) {
+        tracks: Vec<String> = tracks,
+        job: Option<String> = job.map(|job| job.to_string()),
+    }
+}
+
+static CHANGES: Schema = Schema { id: "job", keys: keys::<ChangeRow>, columns: &[] };
+
+pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit> {
+    match command {
+        TrackCommand::Ls(video) => {
+            let manifest = app.load_manifest(&app.resolve_video(&video.id).await?).await?;
+            let rows: Vec<_> = manifest.tracks.iter().map(|track| TrackRow::new(&vs_wire::track_info(track))).collect();
+            output::list(&app.style, &TRACKS, &rows, None).map(|()| Exit::Ok)
+        }
+        TrackCommand::Add(args) => add(args, app).await,
+        TrackCommand::Rm { video, track } => rm(&video.id, track, app).await,
+    }
+}
+
+async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> anyhow::Result<Exit> {
+    CHANGES.check(&app.style)?;
+    let sidecar =
+        (what.contains(['.', '/']) || language.is_some()).then(|| read_sidecar(Path::new(&what), language.as_deref()));
+    let sidecar = sidecar.transpose().map_err(|why| {
+        Failure::new(ErrorCode::LocalFile, format!("cannot add {what}"))
+            .because(why)
+            .hint("give subtitles (.srt, .vtt, .ass) or a poster")
+    })?;
+    let nothing =
+        if sidecar.is_some() { "has this file" } else { "has these renditions, or no source that is large enough" };
+    let request = v1::AddTrackRequest {
+        video: app.resolve_video(&video.id).await?,
+        renditions: what,
+        sidecar,
+        dry_run: app.dry_run,
+    };
+    let added = app
+        .mutate("AddTrack", request, |client: Client, request| async move { client.meta().add_track(request).await })
+        .await?;
+    let (names, job) = (added.tracks.join(", "), added.job.map(JobId));
+    let exit = match job.filter(|_| wait) {
+        Some(job) => job::exit_code(&job::wait_for_job(job, app).await?, app)?,
+        None => Exit::Ok,
+    };
+    match job {
+        _ if exit != Exit::Ok => {}
+        _ if names.is_empty() => app.print_message(&format!("nothing to add: the video {nothing}")),
+        Some(job) if !wait => app.print_message(&format!("making {names}\n  watch it: vsctl job watch {job}")),
+        _ => app.print_change(&format!("add {names}"), &format!("added {names}")),
+    }
+    output::data(&app.style, &CHANGES, &ChangeRow::new(added.tracks, job)).map(|()| exit)
+}
+
+async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
+    CHANGES.check(&app.style)?;
+    let request =
+        v1::RemoveTrackRequest { video: app.resolve_video(video).await?, track: track.clone(), dry_run: true };
+    let remove = |client: Client, request| async move { client.meta().remove_track(request).await };
+    app.query("RemoveTrack", request.clone(), remove).await?;
+    if !app.dry_run {
+        if Rendition::from_name(&track).is_none() {
+            app.confirm(&format!("remove track {track} for good, from all videos of this file?")).await?;
+        }
+        app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
+    }
+    app.print_change(&format!("remove {track}"), &format!("removed {track}"));
+    output::data(&app.style, &CHANGES, &ChangeRow::new(vec![track], None)).map(|()| Exit::Ok)
+}

@@ -1,0 +1,8 @@
+//! Adds tracks to a video that is playable already: renditions by workers, and subtitles or a poster by any node.
+//!
+//! Each track is written as a pending version under a lease, and committed alone (`meta/apply/tracks.rs` has the rules).
+
+pub mod ladder;
+pub mod new_track;
+pub mod planner;
+pub mod worker;

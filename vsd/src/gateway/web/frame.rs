@@ -1,0 +1,121 @@
+//! What is around every page: head, navigation, its Content-Security-Policy, and the files that it loads.
+
+use std::{sync::LazyLock, time::Duration};
+
+use axum::{
+    extract::Request,
+    http::header,
+    middleware::Next,
+    response::{Html, IntoResponse, Response},
+};
+use maud::{DOCTYPE, Markup, html};
+use vs_core::{hash::Hash, unit::format_hms};
+
+use crate::{
+    gateway::http::{InPath, Problem, Reply, not_found, typed, wants_page},
+    storage::http::CACHE_FOR_EVER,
+};
+
+const ASSETS: [(&str, &str, &str); 5] = [
+    ("style.css", "text/css; charset=utf-8", include_str!("../assets/style.css")),
+    ("app.js", "text/javascript; charset=utf-8", include_str!("../assets/app.js")),
+    ("icon.svg", "image/svg+xml", include_str!("../assets/icon.svg")),
+    ("hls.min.js", "text/javascript; charset=utf-8", include_str!("../assets/hls.min.js")),
+    ("hls.LICENSE", "text/plain; charset=utf-8", include_str!("../assets/hls.LICENSE")),
+];
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob: data:; \
+                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'; connect-src 'self'";
+
+static ASSETS_VERSION: LazyLock<String> =
+    LazyLock::new(|| Hash::of(ASSETS.map(|(.., text)| text).concat().as_bytes()).short());
+
+pub(super) fn asset_url(name: &str) -> String {
+    format!("/assets/{}/{name}", *ASSETS_VERSION)
+}
+
+pub(in crate::gateway) async fn asset(InPath([version, file]): InPath<[String; 2]>) -> Reply {
+    let (_, kind, text) = ASSETS.into_iter().find(|(name, ..)| *name == file).ok_or_else(|| not_found("such file"))?;
+    // the page may be of a node with another release
+    let caching = if version == *ASSETS_VERSION { CACHE_FOR_EVER } else { "no-store" };
+    Ok(typed(kind, ([(header::CACHE_CONTROL, caching)], text)))
+}
+
+#[derive(Default)]
+pub(super) struct Frame<'a> {
+    pub(super) title: &'a str,
+    /// The text of the search box.
+    pub(super) search: &'a str,
+    /// The origins of other gateways, separated by spaces.
+    pub(super) gateways: &'a str,
+    /// A browser without script loads it again and again.
+    pub(super) is_live: bool,
+}
+
+impl Frame<'_> {
+    pub(super) fn around(&self, content: Markup) -> Response {
+        let page = html! {
+            (DOCTYPE)
+            html lang="en" {
+                head {
+                    meta charset="utf-8";
+                    meta name="viewport" content="width=device-width, initial-scale=1";
+                    title { (self.title) " · V-Stack" }
+                    link rel="icon" href=(asset_url("icon.svg"));
+                    link rel="stylesheet" href=(asset_url("style.css"));
+                    @if self.is_live { noscript { meta http-equiv="refresh" content="5"; } }
+                }
+                body {
+                    header {
+                        a.brand href="/" { img src=(asset_url("icon.svg")) alt=""; "V-Stack" }
+                        form role="search" action="/" {
+                            input type="search" name="q" value=(self.search) placeholder="Search" aria-label="Search";
+                        }
+                        nav {
+                            @for (name, url) in [("Library", "/"), ("Upload", "/upload"), ("Status", "/status")] {
+                                a href=(url) aria-current=[(name == self.title).then_some("page")] { (name) }
+                            }
+                        }
+                    }
+                    main { (content) }
+                    script defer src=(asset_url("app.js")) {}
+                }
+            }
+        };
+        ([(header::CONTENT_SECURITY_POLICY, format!("{POLICY} {}", self.gateways).trim_end())], Html(page.0))
+            .into_response()
+    }
+}
+
+pub(in crate::gateway) async fn problems_as_pages(request: Request, next: Next) -> Response {
+    let wants_page = wants_page(request.headers());
+    let response = next.run(request).await;
+    let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else { return response };
+    let content = html! {
+        .empty {
+            h1.sentence { (failure.what) }
+            @for why in &failure.why { p.sentence { (why) } }
+            p.muted { (failure.code.name()) @if let Some(hint) = &failure.hint { " · " (hint) } }
+            a.button href="/" { "Back to the library" }
+        }
+    };
+    (*status, Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }.around(content))
+        .into_response()
+}
+
+/// `9:56` or `1:30:00`.
+pub(super) fn length(ms: u64) -> String {
+    let hms = format_hms(Duration::from_millis(ms));
+    let digits = hms.trim_start_matches(['0', ':']).len().max("0:00".len());
+    hms[hms.len().saturating_sub(digits)..].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hls_js_is_the_released_file() {
+        let hash = Hash::of(include_bytes!("../assets/hls.min.js"));
+        assert_eq!(format!("{hash}  hls.min.js\n"), include_str!("../assets/hls.sha256"));
+    }
+}
