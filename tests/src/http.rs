@@ -31,7 +31,7 @@ pub fn get(addr: &str, path: &str) -> Option<Answer> {
     ask(addr, "GET", path, &[], &[]).ok()
 }
 
-/// Sends one request on a new connection.
+/// Sends one request on a new connection. `Host` is the address, unless it is among the headers.
 ///
 /// # Errors
 /// When the connection breaks before the answer is complete.
@@ -39,7 +39,10 @@ pub fn ask(addr: &str, method: &str, path: &str, headers: &[(&str, &str)], body:
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
     stream.set_write_timeout(Some(TIMEOUT))?;
-    let mut head = format!("{method} {path} HTTP/1.1\r\nhost: {addr}\r\nconnection: close\r\n");
+    let mut head = format!("{method} {path} HTTP/1.1\r\nconnection: close\r\n");
+    if !headers.iter().any(|(name, _)| name.eq_ignore_ascii_case("host")) {
+        head.push_str(&format!("host: {addr}\r\n"));
+    }
     for (name, value) in headers {
         head.push_str(&format!("{name}: {value}\r\n"));
     }

@@ -1,0 +1,746 @@
+//! The gateway without a browser: JSON API, playlists, thumbnails, uploads, and who may use them.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    io::{BufRead, BufReader, Write},
+    net::{TcpListener, TcpStream},
+    path::{Path, PathBuf},
+};
+
+use serde_json::{Value, json};
+use vs_core::hash::Hash;
+use vs_tests::{
+    Cluster, FirstStart, Node,
+    http::{self, Answer},
+    media::{
+        Clip,
+        ffmpeg::{ffmpeg, frame_times, streams},
+        numbered,
+    },
+    program::{bare, keys, run, run_with},
+    random::Rng,
+    sha256_of,
+    storage::{Video, await_healthy, list_chunks},
+    wait::{TIMEOUT, wait_for},
+};
+
+type Headers<'a> = &'a [(&'a str, &'a str)];
+
+const TUS: (&str, &str) = ("tus-resumable", "1.0.0");
+const TUS_BODY: (&str, &str) = ("content-type", "application/offset+octet-stream");
+const FORM: (&str, &str) = ("content-type", "multipart/form-data; boundary=next-part");
+const PICTURE: &str = "-f lavfi -i testsrc2=s=96x54:r=10";
+/// Brighter with time, and white at 1 s only.
+const CLOCK: &str = "-f lavfi -i color=s=96x54:r=10,geq=lum='if(eq(N,10),235,16+4*T)':cb=128:cr=128";
+const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -sc_threshold 0";
+
+#[track_caller]
+fn expect(status: u16, node: &Node, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) -> Answer {
+    let answer = http::ask(node.addr(), method, path, headers, body).expect("the node answers");
+    assert_eq!(answer.status, status, "{method} {path} {headers:?}: {:.500}", text(&answer));
+    answer
+}
+
+#[track_caller]
+fn get(node: &Node, path: &str) -> Answer {
+    expect(200, node, "GET", path, &[], &[])
+}
+
+fn text(answer: &Answer) -> String {
+    String::from_utf8_lossy(&answer.body).into_owned()
+}
+
+fn parsed(answer: &Answer) -> Value {
+    serde_json::from_slice(&answer.body).expect("the body is JSON")
+}
+
+#[track_caller]
+fn string(value: &Value) -> String {
+    value.as_str().expect("it is a string").to_owned()
+}
+
+fn read(path: &Path) -> Vec<u8> {
+    fs::read(path).expect("the file is readable")
+}
+
+fn write(node: &Node, name: &str, bytes: &[u8]) -> PathBuf {
+    let path = node.work_dir().join(name);
+    fs::write(&path, bytes).expect("the file is written");
+    path
+}
+
+fn generate(node: &Node, name: &str, args: &str) -> PathBuf {
+    let path = node.work_dir().join(name);
+    ffmpeg(&args.split_whitespace().chain(path.to_str()).collect::<Vec<_>>());
+    path
+}
+
+/// Uploads with `vsctl`, and returns the URL of the video.
+fn store(node: &Node, path: &Path, flags: &[&str]) -> String {
+    format!("/videos/{}", node.tools().upload(path, flags).id)
+}
+
+/// A short clip, followed by a box of noise that players skip.
+fn padded(bytes: u32) -> Vec<u8> {
+    let mut rng = Rng::seeded(bytes.into());
+    let mut file = [&read(&Clip::Short.path())[..], &(bytes + 8).to_be_bytes(), b"free"].concat();
+    (0..bytes / 8).for_each(|_| file.extend_from_slice(&rng.next_u64().to_le_bytes()));
+    file
+}
+
+fn base64(bytes: &[u8]) -> String {
+    run_with(bare("base64").arg("-w0"), bytes).ok().out()
+}
+
+fn percent(text: &str) -> String {
+    text.bytes().map(|byte| format!("%{byte:02X}")).collect()
+}
+
+/// Sends a request and leaves its connection open.
+fn begin_request(node: &Node, line: &str, headers: Headers<'_>, length: usize, part: &[u8]) -> TcpStream {
+    let mut stream = TcpStream::connect(node.addr()).expect("the node listens");
+    let headers: String = headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
+    let head = format!("{line} HTTP/1.1\r\nhost: {}\r\n{headers}content-length: {length}\r\n\r\n", node.addr());
+    stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout is set");
+    stream.write_all(&[head.as_bytes(), part].concat()).expect("the node reads");
+    stream
+}
+
+fn form(title: &str, file: &[u8]) -> Vec<u8> {
+    let part = "--next-part\r\ncontent-disposition: form-data; name=";
+    let head = format!("{part}\"title\"\r\n\r\n{title}\r\n{part}\"file\"; filename=\"film.mp4\"\r\n\r\n");
+    [head.as_bytes(), file, b"\r\n--next-part--\r\n"].concat()
+}
+
+fn location(answer: &Answer) -> String {
+    answer.header("location").expect("it names the upload").to_owned()
+}
+
+#[track_caller]
+fn tus_create(node: &Node, length: usize, fields: Headers<'_>) -> String {
+    let fields: Vec<_> = fields.iter().map(|(key, value)| format!("{key} {}", base64(value.as_bytes()))).collect();
+    let headers = [TUS, ("upload-length", &length.to_string()), ("upload-metadata", &fields.join(","))];
+    location(&expect(201, node, "POST", "/uploads", &headers, &[]))
+}
+
+#[track_caller]
+fn tus_append(status: u16, node: &Node, upload: &str, offset: usize, more: Headers<'_>, bytes: &[u8]) {
+    let from = offset.to_string();
+    let answer =
+        expect(status, node, "PATCH", upload, &[&[TUS, TUS_BODY, ("upload-offset", &from)], more].concat(), bytes);
+    assert_eq!(answer.header("upload-offset"), (status == 204).then(|| (offset + bytes.len()).to_string()).as_deref());
+}
+
+fn tus_offset(node: &Node, upload: &str) -> usize {
+    let answer = expect(200, node, "HEAD", upload, &[TUS], &[]);
+    answer.header("upload-offset").and_then(|offset| offset.parse().ok()).expect("it has an offset")
+}
+
+/// Waits until an upload is a video with these bytes, and returns its URL.
+#[track_caller]
+fn await_video(node: &Node, upload: &str, file: &[u8]) -> String {
+    let video = wait_for("the upload to be ready", || {
+        let session = parsed(&get(node, upload));
+        assert!(session["error"].is_null(), "{session}");
+        (session["state"] == "ready").then(|| format!("/videos/{}", string(&session["video_id"])))
+    });
+    assert!(get(node, &format!("{video}/stream")).body == file, "the original differs");
+    video
+}
+
+fn attribute<'a>(line: &'a str, name: &str) -> &'a str {
+    let rest = [':', ','].iter().find_map(|mark| line.split_once(&format!("{mark}{name}=")));
+    let rest = rest.unwrap_or_else(|| panic!("no {name} in {line}")).1;
+    rest.strip_prefix('"').map_or(rest.split(',').next(), |rest| rest.split('"').next()).unwrap_or_default()
+}
+
+/// A media playlist with all that it names.
+#[derive(PartialEq)]
+struct Playlist {
+    text: String,
+    init: Vec<u8>,
+    /// Seconds and bytes.
+    pieces: Vec<(f64, Vec<u8>)>,
+}
+
+impl Playlist {
+    fn fetch(node: &Node, video: &str, track: &str) -> Self {
+        let master = text(&get(node, &format!("{video}/master.m3u8")));
+        let uri = master.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/")));
+        let url = format!("{video}/{}", uri.unwrap_or_else(|| panic!("no {track} in {master}")));
+        let file = |name: &str| {
+            let answer = get(node, &url.replace("index.m3u8", name));
+            assert!([".m4s", ".mp4", ".vtt"].iter().any(|ending| name.ends_with(ending)), "{name}");
+            assert!(answer.header("cache-control").is_some_and(|rule| rule.contains("immutable")), "{name}");
+            answer.body
+        };
+        let text = text(&get(node, &url));
+        let init = text
+            .lines()
+            .filter(|line| line.starts_with("#EXT-X-MAP"))
+            .flat_map(|line| file(attribute(line, "URI")))
+            .collect();
+        let piece = |(line, name): (&str, &str)| {
+            Some((line.strip_prefix("#EXTINF:")?.strip_suffix(',')?.parse().ok()?, file(name)))
+        };
+        let pieces = text.lines().zip(text.lines().skip(1)).filter_map(piece).collect();
+        Self { text, init, pieces }
+    }
+
+    fn joined(&self) -> Vec<u8> {
+        self.init.iter().chain(self.pieces.iter().flat_map(|(_, bytes)| bytes)).copied().collect()
+    }
+
+    fn peak_bps(&self) -> f64 {
+        let long = self.pieces.iter().filter(|(seconds, _)| *seconds >= 3.0);
+        long.map(|(seconds, bytes)| bytes.len() as f64 * 8.0 / seconds).fold(0.0, f64::max)
+    }
+}
+
+fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
+    let name = schema["$ref"].as_str().unwrap_or_default();
+    let schema = name.strip_prefix('#').and_then(|name| api.pointer(name)).unwrap_or(schema);
+    let kind = match value {
+        Value::Null => "null",
+        Value::Bool(_) => "boolean",
+        Value::Number(number) if number.is_f64() => "number",
+        Value::Number(_) => "integer",
+        Value::String(_) => "string",
+        Value::Array(_) => "array",
+        Value::Object(_) => "object",
+    };
+    assert!(schema["type"].to_string().contains(kind), "{place} is {value}, described as {schema}");
+    value.as_array().into_iter().flatten().for_each(|item| assert_conforms(api, &schema["items"], item, place));
+    if let Some(described) = schema["properties"].as_object() {
+        // the keys of a track depend on its kind
+        let lacking: Vec<_> = described.keys().filter(|key| value.get(key).is_none()).collect();
+        assert!(lacking.is_empty() || name.ends_with("/Track"), "{place} lacks {lacking:?}");
+        for key in keys(value) {
+            assert_conforms(api, &schema["properties"][key], &value[key], &format!("{place}.{key}"));
+        }
+    }
+}
+
+/// Method, path and description of each route.
+fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
+    let paths = api["paths"].as_object().expect("there are paths").iter();
+    paths
+        .flat_map(|(path, all)| {
+            keys(all).into_iter().map(move |method| (method.to_uppercase(), path.as_str(), &all[method]))
+        })
+        .collect()
+}
+
+#[test]
+fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
+    let node = Node::start(&[]);
+    let file = read(&generate(&node, "a.mkv", &format!("{PICTURE} -f lavfi -i sine=r=48000 -t 1 {H264} -c:a ac3")));
+    let upload = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Film", &file)));
+    let (video, api) = (await_video(&node, &upload, &file), parsed(&get(&node, "/openapi.json")));
+    wait_for("a job to list", || (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(()));
+    for (method, path, route) in routes(&api) {
+        let Some(schema) = route.pointer("/responses/200/content/application~1json/schema") else { continue };
+        let url = path.replace("/videos/{id}", &video).replace("/uploads/{id}", &upload);
+        if path.ends_with("/restore") {
+            expect(200, &node, "DELETE", &video, &[], &[]);
+        }
+        let body = if method == "PATCH" { r#"{"description":"new"}"# } else { "" };
+        assert_conforms(&api, schema, &parsed(&expect(200, &node, &method, &url, &[], body.as_bytes())), path);
+        if method == "DELETE" {
+            expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);
+        }
+    }
+    let row_keys = |value: Value| -> BTreeSet<_> {
+        keys(value.pointer("/items/0").unwrap_or(&value))
+            .into_iter()
+            .filter(|key| !key.ends_with("_url"))
+            .map(str::to_owned)
+            .collect()
+    };
+    for (url, command) in [
+        ("/videos", "ls"),
+        (&video, "show Film"),
+        ("/nodes", "node ls"),
+        ("/cluster/status", "cluster status"),
+        ("/redundancy", "redundancy ls"),
+        ("/jobs", "job ls --all"),
+        (&upload, "session ls --all"),
+    ] {
+        let printed = node.tools().vsctl(&command.split(' ').chain(["-o", "json"]).collect::<Vec<_>>()).ok().json();
+        assert_eq!(row_keys(parsed(&get(&node, url))), row_keys(printed), "{url}");
+    }
+    for (status, method, url) in [
+        (404, "GET", "/videos/none"),
+        (404, "GET", "/none"),
+        (404, "GET", "/uploads/none"),
+        (405, "PUT", "/videos"),
+        (400, "GET", "/videos?sort=none"),
+        (400, "GET", "/videos?filter=none"),
+        (400, "GET", "/videos?limit=1001"),
+        (400, "GET", "/videos?page_token=%00"),
+        (400, "GET", "/videos/%FF"),
+        (400, "PATCH", &video),
+        (400, "POST", "/upload"),
+        (412, "POST", "/uploads"),
+    ] {
+        let answer = expect(status, &node, method, url, &[], &[]);
+        assert_eq!(answer.header("content-type"), Some("application/problem+json"), "{url}");
+        assert_conforms(&api, &api["components"]["schemas"]["Problem"], &parsed(&answer), url);
+    }
+    let problem = parsed(&expect(404, &node, "GET", "/videos/none", &[], &[]));
+    node.tools().vsctl(&["show", "none"]).fails(5, &string(&problem["code"]));
+}
+
+#[test]
+fn videos_are_listed_edited_counted_and_read_in_ranges() {
+    let node = Node::start(&[]);
+    let files = [1, 2, 3].map(|no| write(&node, &format!("{no}.mp4"), &padded(no << 20)));
+    let [_, cat, ant] = [(0, "Bee"), (1, "Cat"), (2, "Ant")]
+        .map(|(at, title)| store(&node, &files[at], &["--title", title, "--tag", "old"]));
+    let titles = |query: &str| {
+        let (mut titles, mut from) = (Vec::new(), String::new());
+        loop {
+            let page = parsed(&get(&node, &format!("/videos?limit=2&{query}{from}")));
+            titles.extend(page["items"].as_array().into_iter().flatten().take(2).map(|video| string(&video["title"])));
+            let Some(next) = page["next"].as_str() else { return titles.join(" ") };
+            from = format!("&page_token={}", percent(next));
+        }
+    };
+    assert_eq!(
+        ["sort=recent", "sort=title", "sort=-title", "q=bee"].map(titles),
+        ["Ant Cat Bee", "Ant Bee Cat", "Cat Bee Ant", "Bee"]
+    );
+
+    let mut events =
+        BufReader::new(begin_request(&node, "GET /events", &[], 0, &[])).lines().map_while(Result::ok).take(1_000);
+    let mut kinds = BTreeSet::new();
+    while kinds.len() < 5 {
+        kinds.extend(events.next().expect("events come").strip_prefix("event: ").map(str::to_owned));
+    }
+    assert_eq!(Vec::from_iter(kinds), ["cluster", "jobs", "nodes", "repair", "videos"]);
+    let edit = json!({ "title": "Dog", "tags": { "old": null, "legs": "4" }, "if_revision": parsed(&get(&node, &cat))["revision"] });
+    expect(200, &node, "PATCH", &cat, &[], edit.to_string().as_bytes());
+    expect(409, &node, "PATCH", &cat, &[], edit.to_string().replace("Dog", "Eel").as_bytes());
+    assert!(events.any(|line| line.contains("\"Dog\"")));
+    assert_eq!(["filter=tag=legs=4", "filter=tag=old"].map(titles), ["Dog", "Ant Bee"]);
+
+    expect(200, &node, "POST", &format!("{cat}/views"), &[], &[]);
+    let views =
+        wait_for("the view", || Some(parsed(&get(&node, &format!("{cat}/views")))).filter(|views| views["views"] == 1));
+    assert!(views["last_viewed_at"].is_string(), "{views}");
+    assert!(titles("sort=popular").starts_with("Dog"));
+
+    let (file, stream) = (read(&files[2]), format!("{ant}/stream"));
+    let (end, mut served) = (file.len(), 0);
+    for (asked, range) in [
+        ("0-0", 0..1),
+        ("9-2999999", 9..3_000_000),
+        ("-7", end - 7..end),
+        ("2097152-", 2 << 20..end),
+        ("5-99999999", 5..end),
+    ] {
+        let part = expect(206, &node, "GET", &stream, &[("range", &format!("bytes={asked}"))], &[]);
+        assert_eq!(part.header("content-range"), Some(&*format!("bytes {}-{}/{end}", range.start, range.end - 1)));
+        served += range.len();
+        assert!(part.body == file[range], "{asked}");
+    }
+    assert_eq!(parsed(&get(&node, &format!("{ant}/views")))["served_bytes"], served);
+    expect(416, &node, "GET", &stream, &[("range", &format!("bytes={end}-"))], &[]);
+    expect(200, &node, "GET", &stream, &[("range", "bytes=0-0"), ("if-range", "\"other\"")], &[]);
+
+    expect(200, &node, "DELETE", &ant, &[], &[]);
+    expect(404, &node, "GET", &stream, &[], &[]);
+    assert_eq!(["sort=title", "filter=status=trashed"].map(titles), ["Bee Dog", "Ant"]);
+    expect(200, &node, "POST", &format!("{ant}/restore"), &[], &[]);
+    assert!(get(&node, &stream).body == file);
+}
+
+#[test]
+fn playlists_describe_what_is_served() {
+    let node = Node::start(&[]);
+    let cues = write(&node, "cues.srt", b"1\n00:00:05,000 --> 00:00:07,000\nHello\n");
+    let args = format!(
+        "{PICTURE},noise=alls=60:allf=t:enable='between(t,4,8)' -f lavfi -i sine -i {} -t 24 {H264} -c:a aac -c:s srt \
+         -force_key_frames 0,2,4,6,8,16,18,20,22 -map 0 -map 1 -map 1 -map 2 -map 2 -metadata:s:a:0 language=eng \
+         -metadata:s:a:1 language=ger -metadata:s:s:0 language=eng -metadata:s:s:1 language=fre",
+        cues.display()
+    );
+    let video = store(&node, &generate(&node, "film.mkv", &args), &[]);
+    let master = text(&get(&node, &format!("{video}/master.m3u8")));
+    assert!(master.contains("#EXT-X-INDEPENDENT-SEGMENTS\n"), "{master}");
+    let variant = master.lines().find(|line| line.starts_with("#EXT-X-STREAM-INF")).expect("there is a variant");
+    for (kind, other) in [("AUDIO", "de"), ("SUBTITLES", "fr")] {
+        let group = master.lines().filter(|line| line.contains(&format!("TYPE={kind}")));
+        let group: Vec<_> =
+            group.map(|line| ["GROUP-ID", "LANGUAGE", "DEFAULT"].map(|name| attribute(line, name))).collect();
+        assert_eq!(group, [[attribute(variant, kind), "en", "YES"], [attribute(variant, kind), other, "NO"]]);
+    }
+    let lists = ["v0", "a0", "a1", "s0", "s1"].map(|track| Playlist::fetch(&node, &video, track));
+    for Playlist { text, pieces, .. } in &lists {
+        assert!(
+            ["TARGETDURATION:8\n", "PLAYLIST-TYPE:VOD\n", "ENDLIST\n"].iter().all(|tag| text.contains(tag)),
+            "{text}"
+        );
+        assert!((pieces.iter().map(|piece| piece.0).sum::<f64>() - 24.0).abs() < 0.3, "{text}");
+    }
+    let [picture, sound, _, subtitles, _] = &lists;
+    assert_eq!(picture.pieces.iter().map(|piece| piece.0.round()).collect::<Vec<_>>(), [4.0, 4.0, 8.0, 4.0, 4.0]);
+    for (seconds, bytes) in &picture.pieces {
+        let frames = grey(&[&picture.init[..], bytes].concat(), "null").len();
+        assert!((frames as f64 - seconds * 10.0).abs() < 0.5, "a piece of {seconds} s alone has {frames} frames");
+    }
+    let level = streams(&write(&node, "v0.mp4", &picture.joined()))[0]["level"].as_u64().expect("it has a level");
+    assert_eq!(attribute(variant, "CODECS"), format!("avc1.6400{level:02x},mp4a.40.2"));
+    let (told, peak) =
+        (attribute(variant, "BANDWIDTH").parse::<f64>().expect("a number"), picture.peak_bps() + sound.peak_bps());
+    assert!((0.99..1.02).contains(&(told / peak)), "{told} is not the peak {peak}");
+    for (at, (_, bytes)) in subtitles.pieces.iter().enumerate() {
+        let cues = String::from_utf8_lossy(bytes);
+        assert!(cues.starts_with("WEBVTT\nX-TIMESTAMP-MAP=") && cues.contains("Hello") == (at < 2), "{at}: {cues}");
+    }
+    for name in ["master.m3u8", "manifest.mpd"] {
+        let args = "-v error -select_streams v -count_packets -show_streams -of json".split(' ');
+        let probed = run(bare("ffprobe").args(args).arg(format!("http://{}{video}/{name}", node.addr()))).ok().json();
+        assert_eq!(probed["streams"][0]["nb_read_packets"], "240", "{name}");
+    }
+}
+
+fn begins_with_empty_edit(mp4: &[u8]) -> bool {
+    let list = mp4.windows(24).take(2_000).find(|bytes| bytes.starts_with(b"elst"));
+    list.is_some_and(|list| list[16 + 4 * usize::from(list[4])..][..4] == [0xff; 4])
+}
+
+#[test]
+fn empty_edits_are_patched_at_unchanged_length_and_sync() {
+    let node = Node::start(&[]);
+    for (name, late_picture, late_sound) in [("a.mkv", 0.5, 0.0), ("b.flv", 0.5, 0.0), ("c.mkv", 0.0, 0.5)] {
+        let inputs = format!("-itsoffset {late_picture} {PICTURE} -itsoffset {late_sound} -f lavfi -i sine");
+        let path = generate(&node, name, &format!("{inputs} -t 9 {H264} -g 20 -c:a aac"));
+        let (id, mut had_one) = (node.tools().upload(&path, &[]).id, false);
+        let [picture, sound] = ["v0", "a0"].map(|track| {
+            let stored = read(&node.tools().download_track(&id, track));
+            let served = Playlist::fetch(&node, &format!("/videos/{id}"), track).joined();
+            had_one |= begins_with_empty_edit(&stored);
+            assert!(!begins_with_empty_edit(&served) && served.len() == stored.len(), "{name} {track}");
+            frame_times(&write(&node, "served.mp4", &served))
+        });
+        assert!(had_one, "{name} has nothing to patch");
+        let off = picture[0] - sound[0] - (late_picture - late_sound);
+        assert!(off.abs() < 0.04, "{name}: the picture is {off} s late");
+        assert!(picture.windows(2).all(|pair| (pair[1] - pair[0] - 0.1).abs() < 0.002), "{name}: {picture:?}");
+    }
+}
+
+/// The mean brightness of each frame, after a filter.
+fn grey(media: &[u8], filter: &str) -> Vec<u8> {
+    let args = format!("-v error -i - -vf {filter},scale=1:1,format=gray -vsync passthrough -f rawvideo -");
+    run_with(bare("ffmpeg").args(args.split(' ')), media).ok().stdout
+}
+
+#[track_caller]
+fn assert_tiles(node: &Node, video: &str, film: &Path) {
+    let frames = grey(&read(film), "null");
+    let url = string(&parsed(&get(node, &format!("{video}/manifest")))["storyboard_url"]);
+    let board = text(&get(node, &url));
+    assert!(board.contains("\n1.jpg#"), "{board}");
+    for cue in board.split("\n\n").skip(1) {
+        let (strip, area) = cue.lines().nth(1).and_then(|line| line.split_once("#xywh=")).expect("it names a tile");
+        let [x, y, width, height] = area.split(',').collect::<Vec<_>>()[..] else { panic!("{cue}") };
+        let shown =
+            grey(&get(node, &url.replace("storyboard.vtt", strip)).body, &format!("crop={width}:{height}:{x}:{y}"))[0];
+        let wanted = frames[cue[6..10].replace('.', "").parse::<usize>().expect("tenths of a second")];
+        assert!(shown.abs_diff(wanted) < 5, "{cue}: {shown} instead of {wanted}");
+    }
+}
+
+#[test]
+fn a_film_with_open_gops_has_a_storyboard() {
+    let node = Node::start(&[]);
+    let film =
+        generate(&node, "open.mkv", &format!("{CLOCK} -t 50 {H264} -x264-params open-gop=1:keyint=24:b-adapt=0"));
+    assert_tiles(&node, &store(&node, &film, &[]), &film);
+}
+
+#[test]
+fn posters_and_storyboard_tiles_show_the_right_times() {
+    let node = Node::start(&[]);
+    let film = generate(&node, "clock.mkv", &format!("{CLOCK} -t 50 {H264} -g 20"));
+    let video = store(&node, &film, &[]);
+    let poster = |video: &str| get(&node, &format!("{video}/thumbnail")).body;
+    assert!(grey(&poster(&video), "null")[0] > 245);
+    assert_tiles(&node, &video, &film);
+    let short = store(&node, &generate(&node, "short.mp4", &format!("{CLOCK} -t 0.5 {H264}")), &[]);
+    assert!(grey(&poster(&short), "null")[0] < 5);
+    let sidecar = generate(&node, "own-poster.png", "-f lavfi -i color=0xff0000:s=64x36,format=rgb24 -frames:v 1");
+    let own = store(&node, &generate(&node, "own.mp4", &format!("{CLOCK} -t 2 {H264}")), &[]);
+    assert_eq!(poster(&own), read(&sidecar));
+    let drawn = node.tools().vsctl(&["ls", "--posters", "-o", "table"]).ok().out();
+    assert_eq!(drawn.matches('▀').count(), 3 * 32 * 9, "{drawn}");
+    assert!((250..=255).any(|red| drawn.contains(&format!("[38;2;{red};0;0;"))), "{drawn:?}");
+}
+
+#[test]
+fn tus_checks_terminates_and_resumes_after_a_kill() {
+    const STEP: usize = 1_000_003;
+    let (mut node, file) = (Node::start(&[]), padded(4 << 20));
+    assert_eq!(
+        expect(204, &node, "OPTIONS", "/uploads", &[], &[]).header("tus-extension"),
+        Some("creation,termination,checksum")
+    );
+    let upload = tus_create(&node, file.len(), &[("filename", "a.mp4"), ("title", "Été"), ("tags", "a=b")]);
+    let checksum = format!("sha256 {}", base64(&Hash::of(&file[..STEP]).0));
+    tus_append(460, &node, &upload, 0, &[("upload-checksum", &checksum)], &file[1..STEP]);
+    tus_append(400, &node, &upload, 0, &[("upload-checksum", "md4 AAAA")], b"x");
+    tus_append(204, &node, &upload, 0, &[("upload-checksum", &checksum)], &file[..STEP]);
+    tus_append(409, &node, &upload, 0, &[], b"x");
+    let send_part = |node: &Node, from: usize| {
+        let headers = [TUS, TUS_BODY, ("upload-offset", &from.to_string())];
+        let stream =
+            begin_request(node, &format!("PATCH {upload}"), &headers, file.len() - from, &file[from..][..STEP]);
+        wait_for("the bytes to arrive", || (node.spool_bytes() >= (from + STEP) as u64).then_some(()));
+        stream
+    };
+    drop(send_part(&node, STEP));
+    wait_for("the broken request to count", || (tus_offset(&node, &upload) == 2 * STEP).then_some(()));
+    let _open = send_part(&node, 2 * STEP);
+    node.kill();
+    node.restart();
+    node.tools().await_available();
+    let offset = tus_offset(&node, &upload);
+    assert!((2 * STEP..=3 * STEP).contains(&offset), "{offset}");
+    tus_append(204, &node, &upload, offset, &[], &file[offset..]);
+    let video = parsed(&get(&node, &await_video(&node, &upload, &file)));
+    assert_eq!(json!([video["title"], video["tags"]]), json!(["Été", { "a": "b" }]));
+    assert_eq!(tus_offset(&node, &upload), file.len());
+
+    let unwanted = tus_create(&node, 10, &[("filename", "b.mp4")]);
+    tus_append(204, &node, &unwanted, 0, &[("upload-checksum", "sha1 qZk+NkcGgWq6PiVxeFDCbJzQ2J0=")], b"abc");
+    tus_append(400, &node, &unwanted, 3, &[], b"more than it has");
+    expect(204, &node, "DELETE", &unwanted, &[TUS], &[]);
+    expect(410, &node, "HEAD", &unwanted, &[TUS], &[]);
+    node.await_clean();
+}
+
+#[test]
+fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
+    let (node, file) = (Node::start(&["gateway.cache=16MiB"]), padded(50_000_000));
+    let body = form("Large", &file);
+    let cut = begin_request(&node, "POST /upload", &[FORM], body.len(), &body[..3 << 20]);
+    wait_for("bytes in the spool", || (node.spool_bytes() > 1 << 20).then_some(()));
+    drop(cut);
+    node.await_clean();
+    expect(400, &node, "POST", "/upload", &[FORM], &body[..1 << 20]);
+    let video = await_video(&node, &location(&expect(202, &node, "POST", "/upload", &[FORM], &body)), &file);
+    assert_eq!(node.tools().ls(&[]).len(), 1);
+    node.await_clean();
+
+    let metric = |name: &str| node.metrics()[&format!("vsd_gateway_{name}")];
+    let fetched_for = |range| {
+        let before = metric("fetched_bytes_total");
+        expect(206, &node, "GET", &format!("{video}/stream"), &[("range", range)], &[]);
+        metric("fetched_bytes_total") - before
+    };
+    let again = fetched_for("bytes=1-");
+    assert!(again >= f64::from(50_000_000 - (16 << 20)), "a cache of 16 MiB lacked only {again} bytes of 50 MB");
+    assert!(metric("cache_bytes") <= f64::from(16 << 20));
+    assert!(fetched_for("bytes=-100") < 1.0, "what was just read is cached");
+}
+
+#[test]
+fn every_route_refuses_foreign_hosts_and_origins() {
+    let node = Node::start(&[]);
+    let (api, mut open) = (parsed(&get(&node, "/openapi.json")), Vec::new());
+    for (method, path, _) in routes(&api) {
+        for header in [
+            ("host", "other.test"),
+            ("host", "localhost.other.test"),
+            ("host", "127.0.0.1.other.test:7400"),
+            ("host", ""),
+            ("origin", "http://other.test"),
+            ("origin", "null"),
+            ("origin", "http://127.0.0.1:1"),
+        ] {
+            let answer = http::ask(node.addr(), &method, &path.replace(['{', '}'], ""), &[header, TUS], &[])
+                .expect("it answers");
+            assert_eq!(answer.header("access-control-allow-origin"), None);
+            open.extend((answer.status != 403).then(|| format!("{method} {path} {header:?}: {}", answer.status)));
+        }
+    }
+    assert!(open.is_empty(), "{open:#?}");
+}
+
+#[test]
+fn configured_sites_reach_the_gateway_but_neither_grpc_nor_chunks() {
+    let node = Node::start(&["gateway.hosts=films.test", "gateway.cors_origins=https://friend.test"]);
+    let friend = ("origin", "https://friend.test");
+    for host in ["localhost:7400", "[::1]:7400", "FILMS.test", node.addr()] {
+        let answer =
+            expect(200, &node, "GET", "/videos", &[("host", host), ("origin", &format!("http://{host}"))], &[]);
+        assert_eq!(answer.header("access-control-allow-origin"), None);
+    }
+    for (status, method) in [(200, "GET"), (204, "OPTIONS")] {
+        let preflight = ("access-control-request-method", "PATCH");
+        let answer = expect(status, &node, method, "/videos", &[friend, preflight], &[]);
+        assert_eq!(answer.header("access-control-allow-origin"), Some(friend.1));
+        expect(403, &node, method, "/videos", &[("origin", "http://friend.test"), preflight], &[]);
+    }
+    let asset = &parsed(&get(&node, &store(&node, &Clip::Short.path(), &[])))["asset"];
+    let (chunk, index) = (format!("/chunk/{asset}/{}", sha256_of(b"chunk")), ("vs-index", "0"));
+    let (call, grpc) = ("/vs.v1.Meta/ListVideos", ("content-type", "application/grpc"));
+    for (status, origin) in [(404, friend), (403, ("origin", "http://other.test"))] {
+        expect(status, &node, "POST", call, &[grpc, origin], &[0; 5]);
+        expect(403, &node, "PUT", &chunk, &[index, origin], b"chunk");
+    }
+    expect(200, &node, "POST", call, &[grpc], &[0; 5]);
+    expect(201, &node, "PUT", &chunk, &[index], b"chunk");
+}
+
+/// Text that would break out of an element, an attribute, a header or a line. The last three parts have controls.
+fn hostile(rng: &mut Rng, has_controls: bool) -> String {
+    let parts = [
+        "<zq>",
+        "\"zq=\"",
+        "</title><zq ",
+        "</textarea><zq>",
+        "&zq;",
+        "]]>",
+        "../",
+        "\\",
+        "%0d%0a",
+        "é😀",
+        "';",
+        "\r\nzq: 1\r\n",
+        "\n#EXT-ZQ\n",
+        "\u{1b}[2J",
+    ];
+    let count = parts.len() - if has_controls { 0 } else { 3 };
+    (0..3).fold("x".to_owned(), |text, _| text + parts[rng.index(count)]) + "\"zq<zq"
+}
+
+#[track_caller]
+fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) {
+    let answer = http::ask(node.addr(), method, path, &[&[("accept", "text/html")], headers].concat(), body)
+        .expect("it answers");
+    let (text, kind) = (text(&answer), answer.header("content-type").unwrap_or_default());
+    assert!(answer.status < 500 && answer.header("zq").is_none(), "{path} {headers:?}: {text}");
+    assert_eq!(answer.header("x-content-type-options"), Some("nosniff"), "{path}");
+    assert!(answer.header("content-security-policy").is_some_and(|rules| !rules.contains("unsafe")), "{path}");
+    if kind.ends_with("json") {
+        parsed(&answer);
+    } else if kind.ends_with("octet-stream") {
+        let name = answer.header("content-disposition").unwrap_or_default();
+        assert!(name.starts_with("attachment;") && name.is_ascii() && !name.contains(['/', '\\']), "{name}");
+        assert_eq!(name.matches(['"', ';']).count(), 4, "{name}");
+    } else {
+        assert!(!["<zq", "\"zq", "&zq"].iter().any(|raw| text.contains(raw)), "{path}: {text}");
+        assert!(kind.starts_with("text/html") || !text.contains("#EXT-ZQ"), "{path}: {text}");
+    }
+}
+
+#[test]
+fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
+    let (node, mut rng) = (Node::start(&[]), Rng::new());
+    for no in 0..3 {
+        let [name, title, language] = [no > 0, false, true].map(|has_controls| hostile(&mut rng, has_controls));
+        let path = node.work_dir().join(format!("{no}.mkv"));
+        ffmpeg(&[
+            "-i",
+            &Clip::Bilingual.path().to_string_lossy(),
+            "-map",
+            "0",
+            "-c",
+            "copy",
+            "-metadata:s",
+            &format!("language={language}"),
+            "-metadata:s",
+            &format!("title={language}"),
+            &path.to_string_lossy(),
+        ]);
+        let file = read(&path);
+        let upload =
+            tus_create(&node, file.len(), &[("filename", &name), ("title", &title), ("tags", &format!("k={title}"))]);
+        tus_append(204, &node, &upload, 0, &[], &file);
+        let video = await_video(&node, &upload, &file);
+        let watch = video.replace("videos", "watch");
+        assert!(text(&get(&node, &watch)).contains("&lt;zq"));
+        for round in 0..12 {
+            let (any, line) = (hostile(&mut rng, round % 2 == 0), hostile(&mut rng, false));
+            for edit in [
+                json!({ "title": any }),
+                json!({ "description": any }),
+                json!({ "tags": { "k": any } }),
+                json!({ "tags": { &any: "" } }),
+            ] {
+                assert_escaped(&node, "PATCH", &video, &[], edit.to_string().as_bytes());
+            }
+            let pages = ["/".to_owned(), "/status".to_owned(), watch.clone(), upload.replace("s/", "?id=")];
+            let files = ["stream", "master.m3u8", "source.m3u8", "manifest.mpd"].map(|file| format!("{video}/{file}"));
+            let echoes = ["/?q=", "/?sort=", "/?filter=", "/?page_token=", "/watch/", "/upload?id=", "/assets/1/"]
+                .map(|url| url.to_owned() + &percent(&any));
+            pages.iter().chain(&files).chain(&echoes).for_each(|url| assert_escaped(&node, "GET", url, &[], &[]));
+            for header in ["host", "origin", "range", "if-range", "referer", "x-forwarded-host"] {
+                [&watch, &files[0], &files[1]]
+                    .iter()
+                    .for_each(|url| assert_escaped(&node, "GET", url, &[(header, &line)], &[]));
+            }
+            assert_escaped(
+                &node,
+                "POST",
+                "/uploads",
+                &[TUS, ("upload-length", "1"), ("upload-metadata", &format!("{line} !"))],
+                &[],
+            );
+        }
+    }
+}
+
+#[test]
+fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
+    let storage = Node::start(&["node.roles=metadata,storage,uploader"]);
+    expect(404, &storage, "GET", "/videos", &[], &[]);
+    let addr = TcpListener::bind("127.0.0.9:0").and_then(|port| port.local_addr()).expect("a port is free");
+    let mut node = Node::at(storage.work_dir().join("gateway"), &addr.to_string());
+    node.set_first_start(FirstStart::Join(storage.addr().to_owned()));
+    node.add_setting("node.roles=gateway");
+    node.restart();
+    node.tools().await_available();
+    let (first, second) = (padded(8), padded(16));
+    let by_form = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Form", &first)));
+    let by_tus = tus_create(&node, second.len(), &[("filename", "tus.mp4")]);
+    tus_append(204, &node, &by_tus, 0, &[], &second);
+    let by_vsctl = Video::store(node.tools(), &numbered(Clip::Short, 1, &node.work_dir()), &[]);
+    by_vsctl.assert_reads(node.tools());
+    let frames = grey(&read(&node.tools().download_track(&by_vsctl.id, "v0")), "null");
+    for video in
+        [await_video(&node, &by_form, &first), await_video(&node, &by_tus, &second), format!("/videos/{}", by_vsctl.id)]
+    {
+        assert_eq!(grey(&Playlist::fetch(&node, &video, "v0").joined(), "null"), frames);
+        get(&node, &format!("{video}/thumbnail"));
+    }
+    assert!(list_chunks(&node).is_empty());
+}
+
+#[test]
+fn pieces_are_served_with_two_of_five_nodes_dead_and_without_quorum() {
+    let mut cluster = Cluster::start(5, &[]);
+    let tools = cluster.any_node();
+    let stored = [(Clip::Standard, "erasure"), (Clip::Tiny, "replicate:5")]
+        .map(|(clip, scheme)| Video::store(&tools, &numbered(clip, 1, &cluster.work_dir()), &["--redundancy", scheme]));
+    await_healthy(&tools, &stored.each_ref());
+    let fetch = |node: &Node, at: usize| {
+        ["v0", "a0"].map(|track| Playlist::fetch(node, &format!("/videos/{}", stored[at].id), track))
+    };
+    let leader = cluster.await_leader();
+    let [gateway, second, third, _] = cluster.others(leader)[..] else { panic!("a cluster of five") };
+    // of another node, so that the gateway has nothing in its cache
+    let wanted = [0, 1].map(|at| fetch(cluster.node(leader), at));
+    assert_eq!(cluster.tools(gateway).ls(&[]).len(), 2);
+    cluster.kill_all(&[leader, second]);
+    assert!(fetch(cluster.node(gateway), 0) == wanted[0]);
+    cluster.kill(third);
+    let node = cluster.node(gateway);
+    assert!(fetch(node, 1) == wanted[1]);
+    get(node, "/");
+    assert_eq!(parsed(&expect(503, node, "GET", "/health", &[], &[]))["status"], "no_quorum");
+}

@@ -1,0 +1,314 @@
+//! Renditions and other tracks that are added to a playable video, and the jobs that make them.
+
+use std::{
+    fs,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    thread,
+};
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use vs_tests::{
+    Cluster, Node, Output, Tools, http,
+    media::ffmpeg::{assert_indexed, decode, ffmpeg, frame_times, streams},
+    program::{bare, run, vsd},
+    storage::{Video, await_chunk_count, await_healthy, data_chunks, jobs},
+    wait::{poll_slowly, wait_for_none},
+};
+
+const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -sc_threshold 0";
+
+/// A test picture of this size and rate, with sound.
+fn generate(node: &Node, name: &str, picture: &str, args: &str) -> PathBuf {
+    let path = node.work_dir().join(name);
+    let args = format!("-f lavfi -i testsrc2=s={picture} -f lavfi -i sine=r=48000 -c:a aac {args}");
+    ffmpeg(&args.split_whitespace().chain(path.to_str()).collect::<Vec<_>>());
+    path
+}
+
+fn film(node: &Node, seconds: u32) -> PathBuf {
+    generate(node, &format!("{seconds}.mp4"), "854x480:r=2", &format!("-t {seconds} {H264} -g 4"))
+}
+
+fn vsctl(tools: &Tools, line: &str) -> Output {
+    tools.vsctl(&line.split(' ').collect::<Vec<_>>())
+}
+
+#[track_caller]
+fn must(tools: &Tools, line: &str) {
+    let _ = vsctl(tools, line).ok();
+}
+
+#[track_caller]
+fn get(node: &Node, id: &str, file: &str) -> Vec<u8> {
+    let answer = http::get(node.addr(), &format!("/videos/{id}/{file}")).expect("the node answers");
+    assert_eq!(answer.status, 200, "{file}: {}", String::from_utf8_lossy(&answer.body));
+    answer.body
+}
+
+fn get_text(node: &Node, id: &str, file: &str) -> String {
+    String::from_utf8(get(node, id, file)).expect("it is text")
+}
+
+/// The tracks that a master playlist names.
+fn offered(node: &Node, id: &str, playlist: &str) -> String {
+    get_text(node, id, playlist)
+        .split("tracks/")
+        .skip(1)
+        .filter_map(|rest| rest.split('/').next())
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// The init segment and the pieces of a track.
+fn urls(node: &Node, id: &str, track: &str) -> Vec<String> {
+    let both = get_text(node, id, "master.m3u8") + &get_text(node, id, "source.m3u8");
+    let url =
+        both.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/"))).expect("it is offered");
+    let list = get_text(node, id, url);
+    ["init.mp4"]
+        .into_iter()
+        .chain(list.lines().filter(|line| !line.starts_with('#')))
+        .map(|file| url.replace("index.m3u8", file))
+        .collect()
+}
+
+/// A track as players get it.
+fn served(node: &Node, id: &str, track: &str) -> PathBuf {
+    let path = node.work_dir().join(format!("{id}.{track}.mp4"));
+    let bytes: Vec<_> = urls(node, id, track).iter().flat_map(|url| get(node, id, url)).collect();
+    fs::write(&path, bytes).expect("the file is written");
+    path
+}
+
+fn key_times(path: &Path) -> Vec<f64> {
+    let packets =
+        run(bare("ffprobe").args("-v error -show_entries packet=pts_time,flags -of csv=p=0".split(' ')).arg(path));
+    packets.ok().out().lines().filter_map(|line| line.split_once(",K")?.0.parse().ok()).collect()
+}
+
+/// Requires the frame times of the source, and key pictures at most 5 s apart. Returns their times.
+#[track_caller]
+fn assert_follows_source(node: &Node, id: &str, track: &str) -> Vec<f64> {
+    let path = served(node, id, track);
+    let (source, made, keys) = (frame_times(&served(node, id, "v0")), frame_times(&path), key_times(&path));
+    let is_same = source.len() == made.len() && source.iter().zip(&made).all(|(a, b)| (a - b).abs() < 0.002);
+    assert!(is_same, "{track}: {made:?} instead of {source:?}");
+    assert!(keys.iter().zip(keys[1..].iter().chain(made.last())).all(|(a, b)| b - a < 5.002), "{track}: {keys:?}");
+    let decoded = decode(&path, 0, "video");
+    assert!(
+        decoded.count > 0 && decoded.messages.iter().all(|text| text.contains("deprecated")),
+        "{track}: {decoded:?}"
+    );
+    keys
+}
+
+/// Waits until the latest encode job is in this state, and returns its id.
+#[track_caller]
+fn await_job(tools: &Tools, state: &str) -> String {
+    poll_slowly(&format!("a job that is {state}"), || {
+        let job = jobs(tools, "encode")?.into_iter().next()?;
+        assert!(job["state"] != "failed" || state == "failed", "{job}");
+        job["id"].as_str().filter(|_| job["state"] == state).map(str::to_owned)
+    })
+}
+
+#[track_caller]
+fn await_done(tools: &Tools, count: usize) {
+    poll_slowly("the renditions", || {
+        let jobs = jobs(tools, "encode")?;
+        assert!(jobs.len() <= count && jobs.iter().all(|job| job["state"] != "failed"), "{jobs:?}");
+        (jobs.iter().filter(|job| job["state"] == "done").count() == count).then_some(())
+    });
+}
+
+fn assert_verify_and_fsck_pass(cluster: &mut Cluster) {
+    cluster.assert_replicas_agree();
+    for at in cluster.all() {
+        cluster.kill(at);
+        let _ = vsd(&["fsck", "--deep"], &cluster.node(at).data_dir()).ok();
+    }
+}
+
+/// An ffmpeg that writes a rendition, and then ends as the test says: `hold`, `fail` or `pass`.
+struct Gate(TempDir);
+
+impl Gate {
+    fn holding() -> Self {
+        let gate = Self(TempDir::with_prefix("vs-test-").expect("a folder is created"));
+        let script = "#!/bin/sh\ncase \"$*\" in *pipe:0*libx264*) ;; *) exec ffmpeg \"$@\";; esac\nffmpeg \"$@\" || exit\n\
+                      until grep -qE 'pass|fail' \"$0.mode\"; do test -e \"$0\" || exit; sleep 0.1; done\n\
+                      grep -q pass \"$0.mode\"\n";
+        let path = gate.0.path().join("ffmpeg");
+        fs::write(&path, script)
+            .and_then(|()| fs::set_permissions(&path, fs::Permissions::from_mode(0o755)))
+            .expect("it is written");
+        gate.set("hold");
+        gate
+    }
+
+    fn set(&self, mode: &str) {
+        fs::write(self.0.path().join("ffmpeg.mode"), mode).expect("the mode is written");
+    }
+
+    fn setting(&self) -> String {
+        format!("media.ffmpeg={}/ffmpeg", self.0.path().display())
+    }
+}
+
+#[test]
+fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let wide = generate(&node, "wide.mp4", "1920x1080:r=4", &format!("-t 1 {H264}"));
+    // the frame rate varies, and two key pictures are 8 s apart
+    let args = format!("-t 14 {H264} -vf select='mod(n+1,7)' -vsync vfr -force_key_frames 0,2,4.4,12.4");
+    let upright = generate(&node, "upright.mkv", "480x854:r=5000/1001", &args);
+    let [wide, upright] = [wide, upright].map(|path| tools.upload(&path, &["--renditions", "auto"]).id);
+    await_done(tools, 2);
+    assert_eq!(offered(&node, &wide, "master.m3u8"), "a0 v0 1080p 720p 480p 360p");
+    assert_eq!(offered(&node, &upright, "master.m3u8"), "a0 v0 480p 360p");
+    for (id, track, size) in [
+        (&wide, "1080p", [1920, 1080]),
+        (&wide, "720p", [1280, 720]),
+        (&wide, "480p", [854, 480]),
+        (&wide, "360p", [640, 360]),
+        (&upright, "360p", [360, 640]),
+    ] {
+        let stream = &streams(&served(&node, id, track))[0];
+        assert_eq!(json!([stream["width"], stream["height"]]), json!(size));
+    }
+    assert_follows_source(&node, &wide, "360p");
+    let (keys, wanted) = (assert_follows_source(&node, &upright, "360p"), key_times(&served(&node, &upright, "v0")));
+    assert!(
+        wanted.len() == 4 && wanted.iter().all(|at| keys.iter().any(|key| (key - at).abs() < 0.002)),
+        "{keys:?} {wanted:?}"
+    );
+    let _ = assert_indexed(tools, &upright, "360p");
+    let master = get_text(&node, &upright, "master.m3u8");
+    assert_eq!(["CODECS=\"avc1.", ",mp4a.40.2\""].map(|codec| master.matches(codec).count()), [3, 3], "{master}");
+    for list in master.lines().filter(|line| !line.starts_with('#')) {
+        assert!(get_text(&node, &upright, list).contains("TARGETDURATION:8\n"), "{list}");
+    }
+}
+
+#[test]
+fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
+    let node = Node::start(&[]);
+    let cases = [
+        ("plain.mp4", format!("-t 2 {H264}"), "a0 v0"),
+        ("hevc.mkv", "-t 3 -c:v libx265 -preset ultrafast -x265-params log-level=none".to_owned(), "a0 72p"),
+        ("ac3.mkv", format!("-t 3 {H264} -c:a ac3 -ac 6"), "a0-aac v0"),
+        ("open.mp4", format!("-t 26 {H264} -x264-params open-gop=1:keyint=22:b-adapt=0"), "a0 72p"),
+    ];
+    let ids = cases.each_ref().map(|(name, args, _)| {
+        node.tools().upload(&generate(&node, name, "128x72:r=10", args), &["--renditions", "none"]).id
+    });
+    await_done(node.tools(), 3);
+    for ((name, _, tracks), id) in cases.iter().zip(&ids) {
+        assert_eq!(["master.m3u8", "source.m3u8"].map(|list| offered(&node, id, list)), [tracks, "a0 v0"], "{name}");
+        let codecs: Value =
+            tracks.split(' ').map(|track| streams(&served(&node, id, track))[0]["codec_name"].take()).collect();
+        assert_eq!(codecs, json!(["aac", "h264"]), "{name}");
+        if tracks.ends_with("72p") {
+            assert_follows_source(&node, id, "72p");
+        }
+    }
+}
+
+#[test]
+fn tracks_come_and_go_while_the_video_plays() {
+    let mut cluster = Cluster::start(1, &[]);
+    let (node, tools) = (cluster.node(0), cluster.tools(0));
+    tools.configure(&[("drop.delay", "1s")]);
+    let video = Video::store(tools, &film(node, 8), &[]);
+    let (id, old_urls) = (&video.id, urls(node, &video.id, "v0"));
+    let fetch = || old_urls.iter().map(|url| get(node, id, url)).collect::<Vec<_>>();
+    let before = fetch();
+    fs::write(tools.home().join("film.de.srt"), "1\n00:00:01,000 --> 00:00:02,000\nHallo\n").expect("it is written");
+    let change = || {
+        must(tools, &format!("track add {id} 360p --wait"));
+        must(tools, &format!("track add {id} film.de.srt"));
+        assert_eq!(offered(node, id, "master.m3u8"), "a0 s0 v0 360p");
+        assert!(get_text(node, id, "master.m3u8").contains("LANGUAGE=\"de\""));
+        assert!(get_text(node, id, &urls(node, id, "s0")[1]).contains("Hallo"));
+        await_chunk_count(&cluster, &[0], data_chunks(&tools.show(id)));
+        for refused in ["v0 --yes", "original --yes", "720p --yes", "s0"] {
+            assert_ne!(vsctl(tools, &format!("track rm {id} {refused}")).code, 0, "{refused}");
+        }
+        must(tools, &format!("track rm {id} 360p"));
+        must(tools, &format!("track rm {id} s0 --yes"));
+    };
+    thread::scope(|scope| {
+        let changing = scope.spawn(change);
+        while !changing.is_finished() {
+            let _ = tools.vsplay(&[id, "--headless", "--no-clock"]).ok();
+            assert!(fetch() == before);
+        }
+    });
+    assert_eq!(offered(node, id, "master.m3u8"), "a0 v0");
+    await_chunk_count(&cluster, &[0], video.chunks);
+    assert_eq!(tools.show(id)["logical_bytes"], video.logical_bytes);
+    assert!(fetch() == before);
+    video.assert_reads(tools);
+    // chunks that were just collected are written again
+    must(tools, &format!("track add {id} 360p --wait"));
+    assert_follows_source(node, id, "360p");
+    assert_verify_and_fsck_pass(&mut cluster);
+}
+
+#[test]
+fn a_job_is_paused_resumed_cancelled_and_retried() {
+    let gate = Gate::holding();
+    let mut cluster = Cluster::start(1, &[&gate.setting()]);
+    let (node, tools) = (cluster.node(0), cluster.tools(0));
+    tools.configure(&[("drop.delay", "1s")]);
+    let video = Video::store(tools, &film(node, 24), &["--renditions", "360p"]);
+    let job = await_job(tools, "running");
+    poll_slowly("progress", || jobs(tools, "encode")?[0]["bytes_done"].as_u64().filter(|done| *done > 0));
+    video.assert_reads(tools);
+    for (action, state) in [("pause", "paused"), ("resume", "running"), ("cancel", "cancelled")] {
+        must(tools, &format!("job {action} {job} --yes"));
+        await_job(tools, state);
+        if state != "running" {
+            wait_for_none(|| node.children());
+        }
+    }
+    await_chunk_count(&cluster, &[0], video.chunks);
+    gate.set("fail");
+    must(tools, &format!("job retry {job}"));
+    let job = await_job(tools, "failed");
+    assert_eq!(offered(node, &video.id, "master.m3u8"), "a0 v0");
+    gate.set("pass");
+    must(tools, &format!("job retry {job}"));
+    await_job(tools, "done");
+    assert_follows_source(node, &video.id, "360p");
+    assert_verify_and_fsck_pass(&mut cluster);
+}
+
+#[test]
+fn another_worker_finishes_the_job_of_a_dead_one_and_its_replicas_are_handed_back() {
+    let gate = Gate::holding();
+    let mut cluster = Cluster::start(4, &[&gate.setting()]);
+    let tools = cluster.any_node();
+    let path = film(cluster.node(0), 40);
+    let id = tools.upload(&path, &["--redundancy", "replicate:3"]).id;
+    tools.configure(&[("upload.lease", "4s")]);
+    must(&tools, &format!("track add {id} 480p,360p"));
+    let worker = poll_slowly("a worker to make progress", || {
+        let job = jobs(&tools, "encode")?.pop().filter(|job| job["bytes_done"] != 0)?;
+        cluster.all().into_iter().find(|at| cluster.id(*at, 0).is_some_and(|id| job["node"] == id))
+    });
+    cluster.kill(worker);
+    gate.set("pass");
+    await_done(&tools, 1);
+    let video = Video::load(&tools, id, &path);
+    assert!(video.redundancy(&tools, "stand_ins") > 0, "{}", tools.show(&video.id));
+    assert_follows_source(cluster.node(cluster.others(worker)[0]), &video.id, "360p");
+    cluster.restart(worker);
+    await_healthy(&tools, &[&video]);
+    assert_follows_source(cluster.node(worker), &video.id, "480p");
+    video.assert_reads(&tools);
+    assert_verify_and_fsck_pass(&mut cluster);
+}
