@@ -319,7 +319,8 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
         kinds.extend(events.next().expect("events come").strip_prefix("event: ").map(str::to_owned));
     }
     assert_eq!(Vec::from_iter(kinds), ["cluster", "jobs", "nodes", "repair", "videos"]);
-    let edit = json!({ "title": "Dog", "tags": { "old": null, "legs": "4" }, "if_revision": parsed(&get(&node, &cat))["revision"] });
+    let revision = &parsed(&get(&node, &cat))["revision"];
+    let edit = json!({ "title": "Dog", "tags": { "old": null, "legs": "4" }, "if_revision": revision });
     expect(200, &node, "PATCH", &cat, &[], edit.to_string().as_bytes());
     expect(409, &node, "PATCH", &cat, &[], edit.to_string().replace("Dog", "Eel").as_bytes());
     assert!(events.any(|line| line.contains("\"Dog\"")));
