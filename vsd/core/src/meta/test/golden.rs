@@ -212,6 +212,29 @@ fn media_entries() -> Vec<CommandEntry> {
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 
+/// What command version 7 added.
+fn track_entries() -> Vec<CommandEntry> {
+    let (asset, version, node) = (AssetId(1), Version(2), NodeId(3));
+    let commands = [
+        Command::Upgrade { version: 7 },
+        Command::EncodeRequest { asset, renditions: vec!["a0-aac".to_owned(), "360p".to_owned()], is_automatic: true },
+        Command::TrackBegin { asset, node, job: Some(JobId(4)) },
+        Command::TrackBegin { asset, node, job: None },
+        Command::TrackRenew { asset, version, bytes_done: 5, bytes_total: 6 },
+        Command::TrackCommit { asset, version, track: Box::new(track("360p", Ballot(1), 1, 1)) },
+        Command::TrackAbort { asset, version, failure: Some("no frames".to_owned()) },
+        Command::TrackAbort { asset, version, failure: None },
+        Command::TrackRemove { asset, track: "360p".to_owned() },
+    ];
+    assert_eq!(commands.each_ref().map(Command::version), [7; 9]);
+    commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
+}
+
+fn framed(entry: &CommandEntry) -> Vec<u8> {
+    let bytes = codec::encode(entry);
+    [&u32::try_from(bytes.len()).expect("small").to_le_bytes()[..], &bytes].concat()
+}
+
 fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
     let mut entries = Vec::new();
     while let Some((length, rest)) = bytes.split_first_chunk() {
@@ -240,6 +263,10 @@ fn commands_of_all_releases_still_decode() {
     let batch = CommandEntry { wall_ms: 1, client: None, command };
     assert!(version_6.ends_with(&codec::encode(&batch)), "it is what this build writes");
     assert_eq!(unframed(version_6), [batch]);
+
+    let version_7 = include_bytes!("../golden/commands-v9.bin");
+    assert_eq!(track_entries().iter().flat_map(framed).collect::<Vec<_>>(), version_7, "it is what this build writes");
+    assert_eq!(unframed(version_7), track_entries());
 }
 
 #[test]

@@ -38,6 +38,7 @@ pub(crate) fn check(tables: &MemKvStore) {
     misplaced_replicas_are_counted(tables, &assets);
     leftovers_have_a_cleanup(tables, &assets);
     jobs_of_nodes_follow_their_desired_state(tables);
+    an_encode_job_runs_exactly_while_it_has_a_lease(tables, &assets);
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
         Ok(all::<Clients>(tables).iter().filter(|(_, session)| !session.is_closed()).count() as u64 + 1),
@@ -156,6 +157,27 @@ pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
         let begun = removals.iter().any(|job| job.state == JobState::Running);
         assert!(!begun || drains.is_empty(), "{id} is removed before it is drained");
     }
+}
+
+fn an_encode_job_runs_exactly_while_it_has_a_lease(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+    let mut leases = BTreeMap::new();
+    for asset in assets.values() {
+        let Some((pending, lease)) = asset.pending.zip(asset.track_lease()) else { continue };
+        assert_eq!(
+            (pending.scheme, pending.epoch),
+            (asset.scheme, asset.placement_epoch),
+            "a track is placed like its asset"
+        );
+        leases.extend(lease.job.map(|job| (job, (Some(asset.id), Some(lease.node)))));
+    }
+    for (id, job) in all::<Jobs>(tables).iter().filter(|(_, job)| job.kind == JobKind::Encode && !job.state.is_over()) {
+        assert!(
+            job.asset.and_then(|id| assets.get(&id)).is_some_and(AssetRecord::is_finished),
+            "job {id} has no asset"
+        );
+        assert_eq!(leases.remove(id), (job.state == JobState::Running).then_some((job.asset, job.node)), "job {id}");
+    }
+    assert_eq!(leases, BTreeMap::new(), "leases of jobs that have ended");
 }
 
 fn indexes_of_videos_are_exact(tables: &MemKvStore, videos: &[(VideoId, VideoRecord)]) {

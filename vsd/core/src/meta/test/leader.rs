@@ -132,7 +132,9 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
         }
         LeaderAct::Job { id, kind, state, late } => {
             let job = JobRecord { kind, asset: known.first().map(|asset| asset.id), ..job(id, state) };
-            Some(Command::JobPut { job, term: term(late) })
+            // the leader never reports on the jobs of workers
+            let is_own = view.job(job.id).expect("readable").is_none_or(|known| known.kind != JobKind::Encode);
+            is_own.then(|| Command::JobPut { job, term: term(late) })
         }
         LeaderAct::Moves { back } => {
             Some(back.map_or(Command::MovesStart, |back| Command::MovesStop { epoch: epoch(back) }))
@@ -147,7 +149,7 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
 }
 
 /// One of those that fit, or any if none does.
-fn pick(known: &[AssetRecord], nth: usize, fits: impl Fn(&AssetRecord) -> bool) -> Option<&AssetRecord> {
+pub(crate) fn pick(known: &[AssetRecord], nth: usize, fits: impl Fn(&AssetRecord) -> bool) -> Option<&AssetRecord> {
     let fitting: Vec<_> = known.iter().filter(|asset| fits(asset)).collect();
     let nth_of = |count: usize| nth % count.max(1);
     fitting.get(nth_of(fitting.len())).copied().or_else(|| known.get(nth_of(known.len())))
@@ -211,13 +213,24 @@ fn plays(view: View<'_>, asset: &AssetRecord) -> Vec<(String, Hash, Vec<Segment>
 }
 
 impl PlaybackFingerprint {
-    /// Panics unless every asset that is still live plays the same.
+    /// Panics unless every asset that is still live plays the same, but for the one track that a command adds or removes.
     pub(crate) fn assert_preserved(&self, after: &Self, command: &Command) {
         for (id, was) in &self.0 {
             let Some(is) = after.0.get(id) else { continue };
             assert!(was.since <= is.since, "{id} went back to an older epoch after {command:?}");
             assert!(was.version <= is.version, "{id} went back to an older version after {command:?}");
-            assert!(was.plays.is_none() || was.plays == is.plays, "{id} plays something else after {command:?}");
+            let mut expected = was.plays.clone();
+            match (command, expected.as_mut().filter(|_| was.version < is.version)) {
+                (Command::TrackCommit { asset, track, .. }, Some(plays)) if asset == id => {
+                    let (.., segments) = is.plays.iter().flatten().next_back().expect("it has tracks");
+                    plays.push((track.name.clone(), track.sha256, segments.clone()));
+                }
+                (Command::TrackRemove { asset, track }, Some(plays)) if asset == id => {
+                    plays.retain(|(name, ..)| name != track || name == ORIGINAL_TRACK);
+                }
+                _ => {}
+            }
+            assert!(expected.is_none() || expected == is.plays, "{id} plays something else after {command:?}");
         }
     }
 }

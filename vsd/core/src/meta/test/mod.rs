@@ -9,6 +9,7 @@ pub(crate) mod nodes;
 pub(crate) mod placement;
 pub(crate) mod random;
 pub(crate) mod rules;
+pub(crate) mod tracks;
 pub(crate) mod upgrade;
 pub(crate) mod versions;
 

@@ -42,6 +42,7 @@ enum Act {
     DesiredState { node: u64, state: DesiredState },
     Roles { node: u64, roles: BTreeSet<Role> },
     Leader(leader::LeaderAct),
+    Track(tracks::TrackAct),
 }
 
 pub(crate) const UPLOADS: u8 = 5;
@@ -99,6 +100,15 @@ fn act() -> impl Strategy<Value = Act> {
         1 => (2u64..=4, prop::sample::subsequence(Role::ALL.to_vec(), 0..=3))
             .prop_map(|(node, roles)| Act::Roles { node, roles: roles.into_iter().collect() }),
         12 => leader::leader_act().prop_map(Act::Leader),
+    ]
+}
+
+/// Changes of tracks need an upgraded cluster and a finished asset, so they have histories of their own.
+fn act_among_tracks() -> impl Strategy<Value = Act> {
+    prop_oneof![
+        4 => tracks::track_act().prop_map(Act::Track),
+        2 => leader::leader_act().prop_map(Act::Leader),
+        3 => act(),
     ]
 }
 
@@ -180,13 +190,14 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         }
         Act::Whole { n, content } => return whole_upload(view, n, content, asset(n), ballot(n, 0)),
         Act::Leader(act) => return leader::commands(view, &act),
+        Act::Track(act) => return tracks::commands(view, &act),
     };
     vec![one]
 }
 
 /// A part that fits the asset's scheme and layout. With content 1 its first replica is missing, and with content 2 the
 /// last one is on a handoff node, if one is free.
-fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, content: u8) -> Part {
+pub(crate) fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, content: u8) -> Part {
     let mut part = Part { misplaced: vec![], ..part(name, no, content) };
     let Some(asset) = view.asset(asset).expect("readable") else { return part };
     part = coded(part, asset.scheme, no.into());
@@ -281,51 +292,74 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     invariant::check(&meta.tables);
 }
 
+/// `log` is what the replica lacks of `meta`.
+fn run_and_replay(meta: &mut TestMeta, mut replica: MemKvStore, mut log: Vec<Command>, acts: &[Act]) {
+    let first = meta.index + 1 - log.len() as u64;
+    let mut known_dirs = BTreeSet::new();
+    for act in acts {
+        for command in commands(meta.view(), act) {
+            step(meta, &command, &mut known_dirs);
+            if matches!(command, Command::Tick { .. }) {
+                log.push(command.clone());
+            }
+            log.push(command);
+        }
+    }
+    // the whole log as one batch, with every entry encoded and decoded
+    let mut txn = Txn::new(&replica);
+    for (index, command) in (first..).zip(log) {
+        let entry = CommandEntry { wall_ms: 1_000 * (index - 1), client: None, command };
+        let decoded: CommandEntry = vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("it was encoded");
+        apply(&mut txn, index, &decoded).expect("memory can be read");
+    }
+    let writes = txn.into_writes();
+    replica.write(writes);
+    assert_eq!(replica, meta.tables);
+}
+
+fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
+    let layouts = LayoutCache::default();
+    let mut catalog = Catalog::default();
+    for (key, _) in meta.tables.iter().filter(|(key, _)| Catalog::depends_on(key)) {
+        catalog.update(key, &meta.view(), &layouts).expect("readable");
+    }
+    for act in acts {
+        let before = meta.tables.clone();
+        commands(meta.view(), act).into_iter().for_each(|command| drop(meta.run(command)));
+        let keys: BTreeSet<_> = before.iter().chain(meta.tables.iter()).map(|(key, _)| key).collect();
+        for key in keys.into_iter().filter(|key| Catalog::depends_on(key) && before.get(key) != meta.tables.get(key)) {
+            catalog.update(key, &meta.view(), &layouts).expect("readable");
+        }
+        assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
+        let newest = meta.view().newest_videos(None, 999).expect("readable");
+        assert!(catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id)));
+    }
+    invariant::check(&meta.tables);
+}
+
+fn expire_everything(meta: &mut TestMeta) {
+    for &name in SettingName::ALL {
+        meta.run(Command::SettingSet { name, value: name.range().0 });
+    }
+    for _ in 0..2 {
+        meta.advance_ms(20_000);
+        meta.housekeep(7);
+    }
+    invariant::check(&meta.tables);
+    invariant::nothing_is_left(&meta.tables);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, max_shrink_iters: 2_000, ..ProptestConfig::default() })]
 
     #[test]
     fn invariants_hold_and_replay_is_deterministic(acts in vec(act(), 1..60)) {
-        let mut meta = TestMeta::new();
-        let mut log = vec![bootstrap()];
-        let mut known_dirs = BTreeSet::new();
-        for act in &acts {
-            for command in commands(meta.view(), act) {
-                step(&mut meta, &command, &mut known_dirs);
-                if matches!(command, Command::Tick { .. }) {
-                    log.push(command.clone());
-                }
-                log.push(command);
-            }
-        }
-        // the whole log as one batch, with every entry encoded and decoded
-        let empty = MemKvStore::default();
-        let mut txn = Txn::new(&empty);
-        for (index, command) in (1..).zip(log) {
-            let entry = CommandEntry { wall_ms: 1_000 * (index - 1), client: None, command };
-            let decoded: CommandEntry = vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("it was encoded");
-            apply(&mut txn, index, &decoded).expect("memory can be read");
-        }
-        let mut replica = MemKvStore::default();
-        replica.write(txn.into_writes());
-        prop_assert_eq!(replica, meta.tables);
+        run_and_replay(&mut TestMeta::new(), MemKvStore::default(), vec![bootstrap()], &acts);
     }
 
     #[test]
     fn the_catalog_follows_the_state(acts in vec(act(), 1..60)) {
-        let (mut meta, mut catalog, layouts) = (upgrade::upgraded(), Catalog::default(), LayoutCache::default());
-        for act in &acts {
-            let before = meta.tables.clone();
-            commands(meta.view(), act).into_iter().for_each(|command| drop(meta.run(command)));
-            let keys: BTreeSet<_> = before.iter().chain(meta.tables.iter()).map(|(key, _)| key).collect();
-            for key in keys.into_iter().filter(|key| Catalog::depends_on(key) && before.get(key) != meta.tables.get(key)) {
-                catalog.update(key, &meta.view(), &layouts).expect("readable");
-            }
-            prop_assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
-            let newest = meta.view().newest_videos(None, 999).expect("readable");
-            prop_assert!(catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id)));
-        }
-        invariant::check(&meta.tables);
+        check_catalog(upgrade::upgraded(), &acts);
     }
 
     #[test]
@@ -352,14 +386,20 @@ proptest! {
                 meta.run(command);
             }
         }
-        for &name in SettingName::ALL {
-            meta.run(Command::SettingSet { name, value: name.range().0 });
-        }
-        for _ in 0..2 {
-            meta.advance_ms(20_000);
-            meta.housekeep(7);
-        }
-        invariant::check(&meta.tables);
-        invariant::nothing_is_left(&meta.tables);
+        expire_everything(&mut meta);
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 50, max_shrink_iters: 2_000, ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_same_holds_while_tracks_change(acts in vec(act_among_tracks(), 1..60)) {
+        let mut meta = tracks::with_video();
+        meta.run(Command::SettingSet { name: SettingName::UploadLease, value: 1_000 });
+        let replica = meta.tables.clone();
+        run_and_replay(&mut meta, replica, vec![], &acts);
+        expire_everything(&mut meta);
+        check_catalog(tracks::with_video(), &acts);
     }
 }

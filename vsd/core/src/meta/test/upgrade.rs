@@ -12,7 +12,7 @@ pub(crate) fn new_spec() -> NodeSpec {
     NodeSpec { version: NodeSpec::own_version(), ..spec() }
 }
 
-fn upgrade_node(meta: &mut TestMeta, node: u64) {
+pub(crate) fn upgrade_node(meta: &mut TestMeta, node: u64) {
     let Command::Bootstrap { dirs, .. } = bootstrap() else { unreachable!("it is that command") };
     assert_eq!(code(&meta.run(Command::NodeUpdate { node: NodeId(node), spec: new_spec(), dirs })), None);
 }
