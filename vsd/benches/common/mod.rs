@@ -2,9 +2,12 @@
 #![allow(dead_code, reason = "each bench uses a part of it")]
 
 pub(crate) mod disk;
+pub(crate) mod http;
+pub(crate) mod nginx;
 pub(crate) mod package;
 pub(crate) mod server;
 pub(crate) mod table;
+pub(crate) mod tools;
 
 use std::{path::PathBuf, process::ExitCode};
 

@@ -17,7 +17,7 @@ mod reader;
 mod reclaimed;
 mod repair;
 mod space;
-mod tools;
+
 mod upload;
 
 use std::{path::Path, process::ExitCode};

@@ -12,9 +12,9 @@ use crate::{
     common::{
         BenchResult,
         table::{Row, Samples, Target, run_alternating, timed},
+        tools::{make_different, make_video, output_of},
     },
     nodes::BenchCluster,
-    tools::{make_different, make_video, output_of},
 };
 
 const SMALL_VIDEOS: usize = 20;

@@ -18,10 +18,11 @@ use crate::{
     common::{
         BenchResult,
         table::{Row, Samples, Target},
+        tools,
     },
     nodes::{BenchCluster, wait_until},
     reader::{Reader, p99_ms},
-    reclaimed, tools,
+    reclaimed,
     upload::LARGE_MBIT_S,
 };
 

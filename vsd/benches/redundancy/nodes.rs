@@ -16,8 +16,8 @@ use crate::{
     common::{
         BenchResult,
         server::{Server, metric, written_bytes},
+        tools::{Tools, Video},
     },
-    tools::{Tools, Video},
 };
 
 /// Time limit for forming the cluster, and for placing an upload.

@@ -12,9 +12,9 @@ use crate::{
     common::{
         BenchResult,
         table::{Row, Samples, Target},
+        tools,
     },
     nodes::BenchCluster,
-    tools,
     upload::LARGE_MBIT_S,
 };
 

@@ -15,10 +15,10 @@ use crate::{
     common::{
         BenchResult,
         table::{Row, Samples, Target, print_line},
+        tools::{self, Video},
     },
     nodes::{BenchCluster, wait_until},
     reader::{Reader, p99_ms},
-    tools::{self, Video},
     upload::LARGE_MBIT_S,
 };
 

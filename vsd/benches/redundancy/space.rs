@@ -6,9 +6,9 @@ use crate::{
     common::{
         BenchResult,
         table::{Row, Samples, Target, print_line},
+        tools,
     },
     nodes::{BenchCluster, StoredBytes},
-    tools,
 };
 
 const NODES: usize = 5;

@@ -13,9 +13,9 @@ use crate::{
         BenchResult,
         disk::{random_bytes, write_baseline},
         table::{Row, Samples, Target, mb_per_s, run_alternating},
+        tools,
     },
     nodes::BenchCluster,
-    tools,
 };
 
 const NODES: usize = 3;

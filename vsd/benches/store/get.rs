@@ -1,12 +1,12 @@
 //! Engine reads from the page cache, compared with `pread` and CRC-32C of the same bytes.
 
-use std::{fs::File, os::unix::fs::FileExt, path::Path};
+use std::{fs::File, os::unix::fs::FileExt, path::Path, sync::Arc};
 
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 use vs_core::{hash::Hash, id::AssetId};
 use vsd::bench::{BenchDir, config};
-use vsd_core::storage::{ChunkKey, Location, Put, VerifiedChunk};
+use vsd_core::storage::{ChunkKey, Location, Put, VerifiedChunk, pool::BufferPool};
 
 use crate::{
     CHUNK_BYTES, Effort,
@@ -38,7 +38,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     let files =
         numbers.map(|number| File::open(dir.join(format!("{number:08}.vsb")))).collect::<Result<Vec<_>, _>>()?;
     let total = PASSES * keys.len() * CHUNK_BYTES;
-    let mut buffer = vec![0; CHUNK_BYTES];
+    let mut buffer = Arc::<BufferPool>::default().take(CHUNK_BYTES);
     let (ours, peer) = run_alternating(
         effort.rounds,
         |_| {
@@ -49,8 +49,8 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         |_| {
             let (read, took) = timed(|| {
                 (0..PASSES).flat_map(|_| files.iter().zip(&places)).try_fold(0, |sum, (file, place)| {
-                    file.read_exact_at(&mut buffer, place.offset + HEADER_BYTES)?;
-                    std::io::Result::Ok(sum ^ crc32c::crc32c(&buffer))
+                    file.read_exact_at(buffer.as_mut(), place.offset + HEADER_BYTES)?;
+                    std::io::Result::Ok(sum ^ crc32c::crc32c(buffer.as_ref()))
                 })
             });
             std::hint::black_box(read?);

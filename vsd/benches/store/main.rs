@@ -11,7 +11,7 @@ mod disk;
 mod get;
 mod http;
 mod maintenance;
-mod nginx;
+
 mod open;
 mod put;
 

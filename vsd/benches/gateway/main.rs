@@ -1,0 +1,145 @@
+//! HLS from one node: its pieces beside nginx with the same bytes as files, and players that watch in real time.
+
+#[path = "../common/mod.rs"]
+mod common;
+
+use std::{
+    fs,
+    path::Path,
+    process::ExitCode,
+    thread,
+    time::{Duration, Instant},
+};
+
+use crate::common::{
+    BenchResult, Options,
+    http::{Connection, load},
+    nginx,
+    server::{Server, cpu_time_ms, resident_mb},
+    table::{Row, Samples, Table, Target, run_alternating},
+    tools::{Tools, make_video},
+};
+
+const MBIT_S: u32 = 5;
+const PLAYERS: usize = 100;
+const IN_FLIGHT: usize = 16;
+/// How far a player fetches ahead.
+const BUFFER_S: f64 = 12.0;
+
+/// When a piece begins, in seconds, and its path.
+type Piece = (f64, String);
+
+fn main() -> ExitCode {
+    common::exit(Options::parse(&common::args(), &["cached", "uncached"]).and_then(|options| measure(&options)))
+}
+
+fn measure(options: &Options) -> BenchResult<()> {
+    let (root, mut table) = (common::scratch()?, Table::new(options.is_quick));
+    let (film_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
+    let film = make_video(root.path(), MBIT_S, film_s)?;
+    // all of the film fits into the one cache, and a twelfth of it into the other
+    for (part, cache) in
+        [("cached", "256MiB"), ("uncached", "16MiB")].into_iter().filter(|(part, _)| options.wants(part))
+    {
+        let dir = root.path().join(part);
+        let mut vsd = Server::vsd(&dir, &["--bootstrap", "--set", &format!("gateway.cache={cache}")])?;
+        vsd.start()?;
+        vsd.await_ready()?;
+        let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&film, "auto")?;
+        let pieces = list_pieces(&vsd, &id)?;
+        beside_nginx(&mut table, part, &dir, &vsd, &pieces, rounds)?;
+        players(&mut table, &vsd, &pieces, watched_s)?;
+    }
+    table.close(options.json.as_deref())
+}
+
+/// Those of picture and sound, in the order in which they are needed.
+fn list_pieces(vsd: &Server, id: &str) -> BenchResult<Vec<Piece>> {
+    let mut connection = Connection::open(vsd.addr)?;
+    let mut text = |path: &str| BenchResult::Ok(String::from_utf8(connection.get(path)?.to_vec())?);
+    let mut pieces = Vec::new();
+    for folder in
+        text(&format!("/videos/{id}/master.m3u8"))?.split(['"', '\n']).filter_map(|url| url.strip_suffix("/index.m3u8"))
+    {
+        let mut start_s = 0.0;
+        for entry in text(&format!("/videos/{id}/{folder}/index.m3u8"))?.split("#EXTINF:").skip(1) {
+            let (length_s, rest) = entry.split_once(",\n").ok_or("a piece without a name")?;
+            pieces.push((start_s, format!("/videos/{id}/{folder}/{}", rest.lines().next().unwrap_or_default())));
+            start_s += length_s.parse::<f64>()?;
+        }
+    }
+    pieces.sort_by(|a, b| a.0.total_cmp(&b.0));
+    Ok(pieces)
+}
+
+fn beside_nginx(
+    table: &mut Table,
+    part: &str,
+    dir: &Path,
+    vsd: &Server,
+    pieces: &[Piece],
+    rounds: usize,
+) -> BenchResult<()> {
+    let (paths, files) = (pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>(), dir.join("files"));
+    let mut connection = Connection::open(vsd.addr)?;
+    for path in &paths {
+        let file = files.join(&path[1..]);
+        fs::create_dir_all(file.with_file_name(""))?;
+        fs::write(file, connection.get(path)?)?;
+    }
+    let nginx = nginx::start(dir, &files)?;
+    let (mut own_cost, mut peer_cost) = (Samples::default(), Samples::default());
+    let run = |server: &Server, cost: &mut Samples| load(server.addr, server.pid(), &paths, IN_FLIGHT, 1.5, cost);
+    let (ours, peer) = run_alternating(rounds, |_| run(vsd, &mut own_cost), |_| run(&nginx, &mut peer_cost))?;
+    for (what, unit, ours, peer, target) in [
+        (&*format!("{part} pieces, {IN_FLIGHT} in flight"), "MB/s", &ours, &peer, Target::AtLeast(0.8)),
+        ("  … processor time of the server", "core-ms a piece", &own_cost, &peer_cost, Target::AtMost(2.0)),
+    ] {
+        table.row(&Row { what, unit, ours, peer: Some(("nginx, sendfile", peer)), target: Some(target) });
+    }
+    Ok(())
+}
+
+/// All start at once, each at another place of the film.
+fn players(table: &mut Table, vsd: &Server, pieces: &[Piece], watched_s: f64) -> BenchResult<()> {
+    let (addr, spent_ms, began) = (vsd.addr, cpu_time_ms(&[vsd.pid()])?, Instant::now());
+    let last_start = pieces.partition_point(|(at_s, _)| at_s + watched_s + BUFFER_S < pieces[pieces.len() - 1].0);
+    let watch = move |pieces: &[Piece]| -> BenchResult<(f64, f64)> {
+        let mut connection = Connection::open(addr)?;
+        pieces[..2].iter().try_for_each(|(_, path)| connection.get(path).map(drop))?;
+        let (startup_ms, playing, mut stalls) = (began.elapsed().as_secs_f64() * 1e3, Instant::now(), 0.0);
+        for (due_s, path) in pieces[2..].iter().map(|(at_s, path)| (at_s - pieces[0].0, path)) {
+            if due_s > watched_s + BUFFER_S {
+                break;
+            }
+            thread::sleep(Duration::from_secs_f64((due_s - BUFFER_S - playing.elapsed().as_secs_f64()).max(0.0)));
+            connection.get(path)?;
+            stalls += f64::from(playing.elapsed().as_secs_f64() > due_s);
+        }
+        Ok((startup_ms, stalls))
+    };
+    let watched = thread::scope(|scope| {
+        let players: Vec<_> =
+            (0..PLAYERS).map(|nth| scope.spawn(move || watch(&pieces[nth * last_start / PLAYERS..]))).collect();
+        players
+            .into_iter()
+            .map(|player| player.join().unwrap_or(Err("panicked".into())))
+            .collect::<BenchResult<Vec<_>>>()
+    })?;
+    let percent = (cpu_time_ms(&[vsd.pid()])? - spent_ms) / began.elapsed().as_secs_f64() / 10.0;
+    let (startup_ms, stalls): (Vec<_>, Vec<_>) = watched.into_iter().unzip();
+    for (what, unit, figures, target) in [
+        (
+            &*format!("{PLAYERS} players at {MBIT_S} Mbit/s"),
+            "stalls",
+            vec![stalls.iter().sum()],
+            Some(Target::OursAtMost(0.0)),
+        ),
+        ("  … to their first pieces", "ms", startup_ms, None),
+        ("  … processor time of the server", "% of a core", vec![percent], None),
+        ("  … its memory", "MB", vec![resident_mb(vsd.pid())?], None),
+    ] {
+        table.row(&Row { what, unit, ours: &figures.into_iter().collect(), peer: None, target });
+    }
+    Ok(())
+}
