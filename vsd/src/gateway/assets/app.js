@@ -9,6 +9,7 @@ function startPlayer(video) {
   const { base, gateways, storyboard } = video.dataset;
   const trouble = (text) => Object.assign($('#trouble'), { textContent: text, hidden: !text });
   video.addEventListener('playing', () => fetch(`${base}/views`, { method: 'POST' }).catch(() => {}), { once: true });
+  video.onerror = () => video.error && trouble('This browser cannot play the video. Try mpv or VLC.');
   if (storyboard) startPreview(video, storyboard);
   // otherwise the browser plays `src` by itself
   if (!Hls.isSupported()) return;
@@ -29,7 +30,7 @@ function startPlayer(video) {
     },
   }));
   hls.subtitleDisplay = false;
-  hls.on(Hls.Events.FRAG_BUFFERED, () => trouble(''));
+  hls.on(Hls.Events.FRAG_BUFFERED, () => video.error || trouble(''));
   hls.on(Hls.Events.ERROR, (_, { fatal, type, details, response }) => {
     if (!fatal) return;
     if (type !== Hls.ErrorTypes.NETWORK_ERROR) return trouble(`This browser cannot play the video (${details}).`);
