@@ -5,6 +5,7 @@
 #   make test                   everything CI runs
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
+#   make browsers               Chromium, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
@@ -12,21 +13,25 @@
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
 #   make nightly [MINUTES=60]   simulator, model, histories and fuzzers for so long each, and one summary of it
-#   make bench [JSON=FILE]      how fast chunk store, metadata and redundancy are, beside peers measured in the same run
-#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the three, some of its parts, or only whether it runs
+#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy and gateway are, beside peers measured in the same run
+#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the four, some of its parts, or only whether it runs
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo install mixed test lint fix long sim mutants coverage model fuzz nightly bench need build clean
+.PHONY: help demo install mixed test browsers lint fix long sim mutants coverage model fuzz nightly bench need need-players build clean
 
 # RocksDB is compiled once for this user (.dev/rocksdb.sh) and shared by every target; without it cargo compiles it as usual.
 CARGO = . .dev/env.sh && cargo
+BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
 
 help:
 	@sed -n '/^# *make/s/^# *//p' Makefile
 
 need:
 	@.dev/need.sh
+
+need-players: need
+	@.dev/need.sh players
 
 # the three programs, and nothing that only tests need
 build: need
@@ -45,12 +50,16 @@ install: need
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
 
 # the simulator's tests run optimised, in the build that `cargo sim` uses
-test: need
+test: need-players
 	@$(CARGO) build --workspace --exclude vs-sim --bins --tests
 	@$(CARGO) test --workspace --exclude vs-sim --quiet --no-fail-fast
+	@$(BROWSER_TESTS)
 	@$(CARGO) test --package vs-sim --profile sim --features mutants --quiet
 	@$(CARGO) sim --mutant common --seeds 0..200
 	@$(MAKE) --no-print-directory lint
+
+browsers: need-players build
+	@VS_BROWSERS=all $(BROWSER_TESTS)
 
 lint: need
 	@$(CARGO) fmt --all --check
@@ -88,10 +97,10 @@ nightly: need
 fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) test --package vs-tests --test fuzz -- --nocapture
 
-# redundancy is measured with the programs that people use
+# redundancy and gateway are measured with the programs that people use
 bench: need
-	@$(if $(filter redundancy,$(or $(BENCH),redundancy)),$(CARGO) build --release --package vsctl --package vsplay --bins)
-	@for bench in $(or $(BENCH),store cluster redundancy); do \
+	@$(if $(filter redundancy gateway,$(or $(BENCH),redundancy)),$(CARGO) build --release --package vsctl --package vsplay --bins)
+	@for bench in $(or $(BENCH),store cluster redundancy gateway); do \
 	  $(CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done

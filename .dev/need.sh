@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
+# With `players`, also those of tests/browser.
 set -euo pipefail
 
 packages=()
@@ -9,6 +10,13 @@ compgen -G '/usr/lib/llvm-*/lib/libclang[.-][s0-9]*' >/dev/null || compgen -G '/
 command -v ffmpeg >/dev/null && command -v ffprobe >/dev/null || packages+=(ffmpeg)
 command -v curl >/dev/null || packages+=(curl)
 command -v prlimit >/dev/null || packages+=(util-linux)
+if [ "${1:-}" = players ]; then
+  command -v chromium >/dev/null || command -v chromium-browser >/dev/null || packages+=(chromium)
+  command -v ffplay >/dev/null || packages+=(ffmpeg)
+  command -v mpv >/dev/null || packages+=(mpv)
+  command -v node >/dev/null || packages+=(nodejs)
+  command -v npm >/dev/null || packages+=(npm)
+fi
 
 if [ ${#packages[@]} -gt 0 ]; then
   sudo=()
@@ -28,4 +36,13 @@ if ! command -v cargo >/dev/null; then
   echo "missing: Rust. Install it from https://rustup.rs, then open a new shell:" >&2
   echo "  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh" >&2
   exit 1
+fi
+
+if [ "${1:-}" = players ]; then
+  if ! printf 'v18.19\n%s\n' "$(node --version)" | sort --version-sort --check=quiet; then
+    echo "missing: Node.js 18.19 or later. Install it from https://nodejs.org" >&2
+    exit 1
+  fi
+  cd "$(dirname "$0")/../tests/browser"
+  [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci --loglevel=error >&2
 fi
