@@ -476,7 +476,7 @@ fn posters_and_storyboard_tiles_show_the_right_times() {
     let sidecar = generate(&node, "own-poster.png", "-f lavfi -i color=0xff0000:s=64x36,format=rgb24 -frames:v 1");
     let own = store(&node, &generate(&node, "own.mp4", &format!("{CLOCK} -t 2 {H264}")), &[]);
     assert_eq!(poster(&own), read(&sidecar));
-    let drawn = node.tools().vsctl(&["ls", "--posters", "-o", "table"]).ok().out();
+    let drawn = node.tools().vsctl(&["ls", "--posters", "-o", "table", "--color", "always"]).ok().out();
     assert_eq!(drawn.matches('▀').count(), 3 * 32 * 9, "{drawn}");
     assert!((250..=255).any(|red| drawn.contains(&format!("[38;2;{red};0;0;"))), "{drawn:?}");
 }
@@ -552,7 +552,8 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
 fn every_route_refuses_foreign_hosts_and_origins() {
     let node = Node::start(&[]);
     let (api, mut open) = (parsed(&get(&node, "/openapi.json")), Vec::new());
-    for (method, path, _) in routes(&api) {
+    // Prometheus has always reached `/metrics` by any name, and it names no video
+    for (method, path, _) in routes(&api).into_iter().filter(|(_, path, _)| *path != "/metrics") {
         for header in [
             ("host", "other.test"),
             ("host", "localhost.other.test"),

@@ -12,9 +12,9 @@ const COLUMNS: usize = 32;
 const IN_FLIGHT: usize = 4;
 
 pub(super) async fn draw(videos: &[Value], app: &App) -> anyhow::Result<()> {
-    if !app.style.is_for_people() {
-        return Err(Failure::new(ErrorCode::Invalid, "posters are drawn only in a table")
-            .hint("leave out `-o`")
+    if !app.style.is_for_people() || !app.style.color {
+        return Err(Failure::new(ErrorCode::Invalid, "posters are drawn only in a table, and in colour")
+            .hint("vsctl ls --posters -o table --color always")
             .into());
     }
     let mut nodes = app.stale_status().await?.nodes.into_iter();

@@ -176,6 +176,11 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
         }
         app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
     }
-    app.print_change(&format!("remove {track}"), &format!("removed {track}"));
+    let undo =
+        if Rendition::from_name(&track).is_some() { "\n  if browsers need it: vsctl track add ID none" } else { "" };
+    app.print_change(
+        &format!("remove {track}"),
+        &format!("removed {track}{}", undo.replace("ID", &human::shell_quote(video))),
+    );
     output::data(&app.style, &CHANGES, &ChangeRow::new(vec![track], None)).map(|()| Exit::Ok)
 }

@@ -25,6 +25,7 @@ use vsd_core::meta::{
 use super::{
     redundancy::{DAMAGE_ADVICE, PolicyContext},
     services::{Services, asset_of, find_video, video_status},
+    tracks::not_indexed,
 };
 use crate::{
     meta::{CommandOrigin, StateRead},
@@ -248,11 +249,12 @@ impl Services {
             Some(response) => (response, None),
             None => {
                 let record = find_video(&state.view(), text)?;
-                let before = self.describe_changed(&state.view(), &record)?;
+                let (describe, command) = (|| self.describe_changed(&state.view(), &record), command(record.id));
                 if dry_run {
-                    return Ok(before);
+                    return describe();
                 }
-                (self.meta.propose_for(origin, command(record.id)).await?, Some(before))
+                let before = matches!(command, Command::VideoPurge { .. }).then(describe).transpose()?;
+                (self.meta.propose_for(origin, command).await?, before)
             }
         };
         self.changed_video(response, before).await
@@ -335,14 +337,8 @@ impl Services {
             .map(|track| state.view().index_page(asset, &track, request.page))
             .transpose()
             .map_err(internal_error)?;
-        let page = page.flatten().ok_or_else(|| {
-            Failure::new(
-                ErrorCode::NotFound,
-                format!("no page {} in the index of track {}", request.page, request.track),
-            )
-            .because("videos of earlier releases are indexed in the background, once all nodes are upgraded")
-            .hint("see whether they are: `vsctl status`")
-        })?;
+        let what = format!("no page {} in the index of track {}", request.page, request.track);
+        let page = page.flatten().ok_or_else(|| Failure { code: ErrorCode::NotFound, what, ..not_indexed() })?;
         let fragments = (page.no * PAGE_SEGMENTS..).zip(&page.segments).flat_map(|(segment, fragments)| {
             fragments.iter().map(move |at| v1::Fragment {
                 segment,

@@ -28,7 +28,7 @@ pub(crate) struct ConfigFlags {
     /// Configuration file
     #[arg(long, value_name = "FILE", env = "VSD_CONFIG")]
     config: Option<PathBuf>,
-    /// Roles of this node: metadata, storage, uploader
+    /// Of metadata, storage, uploader, gateway, worker
     #[arg(long = "role", value_name = "LIST", value_delimiter = ',')]
     roles: Vec<String>,
     /// Where metadata and chunks are stored

@@ -13,6 +13,7 @@ use super::types::LogId;
 
 /// Memory for writes that are not in a file yet, for each of up to two buffers of a database.
 const WRITE_BUFFER_BYTES: usize = 8 << 20;
+const MEMTABLE_BLOOM_RATIO: f64 = 0.02;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
 const OPEN_FILES_MAX: i32 = 256;
@@ -81,6 +82,8 @@ pub(crate) fn state_options() -> Options {
     let mut tables = BlockBasedOptions::default();
     tables.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
     options.set_block_based_table_factory(&tables);
+    options.set_memtable_whole_key_filtering(true);
+    options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM_RATIO);
     options
 }
 

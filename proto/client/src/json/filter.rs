@@ -268,7 +268,7 @@ mod tests {
     use super::*;
 
     fn row(video: &v1::Video) -> Value {
-        serde_json::to_value(VideoRow::new(video)).unwrap()
+        serde_json::to_value(VideoRow::new(video)).expect("valid")
     }
 
     fn video(title: &str, status: VideoStatus, views: u64, created_at_ms: u64) -> v1::Video {
@@ -286,7 +286,7 @@ mod tests {
     }
 
     fn matches(filter: &str, video: &v1::Video) -> bool {
-        Filter::parse(filter).unwrap().matches(video, &row(video))
+        Filter::parse(filter).expect("valid").matches(video, &row(video))
     }
 
     #[test]
@@ -316,14 +316,14 @@ mod tests {
     #[test]
     fn rejects_invalid_filters() {
         for filter in ["views", "views>many", "colour=red", "status=good", "created_at>soon", "=x", "tag>a"] {
-            assert_eq!(Filter::parse(filter).unwrap_err().code, ErrorCode::Invalid, "{filter}");
+            assert_eq!(Filter::parse(filter).expect_err("invalid").code, ErrorCode::Invalid, "{filter}");
         }
-        assert_eq!(Sort::parse("-colour").unwrap_err().code, ErrorCode::Invalid);
+        assert_eq!(Sort::parse("-colour").expect_err("invalid").code, ErrorCode::Invalid);
     }
 
     #[test]
     fn trashed_videos_need_an_explicit_status() {
-        let statuses = |filter: &str| Filter::parse(filter).unwrap().statuses();
+        let statuses = |filter: &str| Filter::parse(filter).expect("valid").statuses();
         assert_eq!(statuses("views>1"), Vec::<i32>::new());
         assert_eq!(statuses("status=trashed"), [i32::from(VideoStatus::Trashed)]);
         assert_eq!(statuses("status!=ready").len(), 4);
@@ -337,7 +337,7 @@ mod tests {
         };
         let sorted = |by: &str| -> String {
             let mut items = items();
-            Sort::parse(by).unwrap().apply(&mut items);
+            Sort::parse(by).expect("valid").apply(&mut items);
             items.iter().filter_map(|item| item["title"].as_str()).collect()
         };
         assert_eq!(sorted("views"), "cbA");

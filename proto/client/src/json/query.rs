@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn page_tokens_read_back() {
         let token = PageToken { skip: 7, token: "a.b".to_owned() };
-        assert_eq!(PageToken::parse(&token.to_text()).unwrap(), token);
+        assert_eq!(PageToken::parse(&token.to_text()).expect("valid"), token);
         assert!(PageToken::parse("x").is_err() && PageToken::parse("-1.x").is_err());
     }
 }

@@ -18,7 +18,7 @@ use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{Epoch, NodeId},
-    manifest::{ChunkRef, Part, PartRef, Track},
+    manifest::{ChunkRef, Part, PartRef, Track, TrackKind},
 };
 
 use super::video::VideoManifest;
@@ -155,5 +155,7 @@ fn has_same_bytes(a: &VideoManifest, b: &VideoManifest) -> bool {
     let same = |a: &Track, b: &Track| {
         a.sha256 == b.sha256 && a.bytes == b.bytes && a.parts.iter().map(shape).eq(b.parts.iter().map(shape))
     };
-    a.asset == b.asset && b.tracks.iter().all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
+    // subtitles and posters are one segment, so no reader mixes two of them
+    let mut long = b.tracks.iter().filter(|track| !matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+    a.asset == b.asset && long.all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
 }

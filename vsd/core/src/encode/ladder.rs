@@ -13,7 +13,10 @@ use vs_core::{
 
 use crate::{
     stream::presentation::{Audience, Presentation, Stream},
-    upload::ffmpeg_args::{FfmpegVersion, MUXER, sdr_args},
+    upload::{
+        ffmpeg_args::{FfmpegVersion, MUXER, sdr_args},
+        mp4::Header,
+    },
 };
 
 const KEY_GAP_US_MAX: u64 = 5_000_000;
@@ -76,11 +79,14 @@ pub(crate) fn plan(rendition: &Rendition, source: &Stream, version: FfmpegVersio
     let source_kbps = from.bitrate_bps() / if from.codec == "h264" { 1_000 } else { 500 };
     let step_kbps = LADDER.iter().find(|(step, _)| *step >= lines).map_or(u64::MAX, |(_, kbps)| *kbps);
     let kbps = step_kbps.min(source_kbps.max(KBPS_MIN));
+    // hls.js shifts the picture against the sound whenever the timescale changes
+    let timescale = Header::of_init(&from.init).map_or(90_000, |header| header.timescale);
     // a little early, because the first frame from that time on is taken
     let keys: Vec<_> = key_times_us(source).iter().map(|us| format!("{}ms", us.saturating_sub(500) / 1_000)).collect();
     let args = format!(
         "-c:v libx264 -preset veryfast -crf 21 -maxrate {kbps}k -bufsize {}k -pix_fmt yuv420p -threads 4 \
-         -enc_time_base 1/90000 -sc_threshold 0 -g {} -force_key_frames {} {} -vf {},scale={width}:{height},setsar=1{} {MUXER}",
+         -enc_time_base 1/{timescale} -video_track_timescale {timescale} -sc_threshold 0 -g {} -force_key_frames {} {} \
+         -vf {},scale={width}:{height},setsar=1{} {MUXER}",
         2 * kbps,
         (u64::from(from.fps_milli) * KEY_GAP_US_MAX).div_ceil(1_000_000_000).max(60),
         keys.join(","),

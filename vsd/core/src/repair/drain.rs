@@ -16,7 +16,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{JobId, NodeId},
+    id::{AssetId, JobId, NodeId},
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
 };
@@ -51,12 +51,31 @@ impl<S: NodeHost> Repairer<S> {
             refused.retain(|_, at| self.since(*at) < RETRY_DELAY);
             let open = |job: &JobRecord| job.is_node_job() && !job.state.is_over();
             let jobs = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
+            for asset in jobs
+                .iter()
+                .filter(|job| (job.kind, job.state) == (JobKind::Encode, JobState::Running))
+                .filter_map(|job| job.asset)
+            {
+                if let Err(error) = self.drop_expired_track(asset).await {
+                    self.host.on_event(RepairEvent::NodeJobsFailed(&error));
+                }
+            }
             if jobs.iter().any(open)
                 && let Err(error) = self.advance_node_jobs(&mut refused).await
             {
                 self.host.on_event(RepairEvent::NodeJobsFailed(&error));
             }
         }
+    }
+
+    /// The version of a dead worker would keep its asset from moving.
+    async fn drop_expired_track(&self, asset: AssetId) -> Result<(), Unavailable> {
+        let state = self.host.local_state();
+        let (now, pending) = (state.view().cluster_time()?, state.view().asset(asset)?.and_then(|asset| asset.pending));
+        if let Some(pending) = pending.filter(|pending| pending.lease.is_some_and(|lease| lease.until < now)) {
+            self.host.propose(Command::TrackAbort { asset, version: pending.version, failure: None }).await?;
+        }
+        Ok(())
     }
 
     /// Takes the steps that are due, and remembers when a step of a job was refused.

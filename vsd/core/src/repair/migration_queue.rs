@@ -184,6 +184,9 @@ impl<S: NodeHost> Repairer<S> {
         let is_idle = |job: &&JobRecord| job.asset.is_none_or(|asset| !failed.contains_key(&asset));
         for job in inputs.open.iter().filter(is_idle) {
             let asset = job.asset.map_or(Ok(None), |asset| inputs.view.asset(asset))?;
+            if asset.as_ref().is_some_and(|asset| asset.track_lease().is_some()) {
+                continue;
+            }
             let (state, line) = if asset.is_some_and(|asset| asset.damaged) {
                 (JobState::Failed, "the asset is damaged, so its scheme was not changed")
             } else {

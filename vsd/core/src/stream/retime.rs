@@ -5,7 +5,7 @@
 use bytes::{Bytes, BytesMut};
 use vs_core::media::boxes::{find, u32_at};
 
-use crate::upload::mp4::edit_shift;
+use crate::upload::mp4::Header;
 
 const BOX_HEADER_BYTES: usize = 8;
 
@@ -69,7 +69,7 @@ impl Retimer {
 /// Leaves one edit and a `free` box. Returns what has to be added to decode times.
 fn remove_empty_edit(init: &mut [u8]) -> Option<u64> {
     const ELST_BYTES: u32 = 28;
-    let shift = edit_shift(init)?;
+    let shift = Header::of_init(init)?.shift;
     let edts = find_mut(init, &[b"moov", b"trak", b"edts"])?;
     u32_at(find(edts, b"elst")?, 4).filter(|edits| *edits > 1)?;
     let (skipped, free) =

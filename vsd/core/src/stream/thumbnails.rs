@@ -47,9 +47,10 @@ pub fn terminal_poster_args() -> (&'static str, String) {
 pub fn strip(stream: &Stream, no: usize) -> Option<Recipe> {
     let times = tile_times_us(stream);
     let times = times.chunks(STRIP_TILES).nth(no)?;
-    // a range may have further key pictures
-    let wanted: Vec<_> = times.iter().map(|us| format!("lt(abs(t*1e6-{us}),1e5)")).collect();
-    let select = format!("select='({})*not(lt(t-prev_selected_t,0.2))'", wanted.join("+"));
+    // the first key picture of each range, which in an open GOP is not the first to be shown
+    let from = times.iter().map(|us| us.cast_signed() - 10_000);
+    let wanted: Vec<_> = from.map(|us| format!("gte(t*1e6,{us})*not(gte(prev_selected_t*1e6,{us}))")).collect();
+    let select = format!("select='{}'", wanted.join("+"));
     Some(Recipe {
         ranges: times.iter().map(|us| stream.bytes_for(*us).0).collect(),
         input_args: "-copyts -skip_frame nokey -f mp4",

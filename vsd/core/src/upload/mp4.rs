@@ -154,12 +154,12 @@ struct Mp4Box {
 
 /// What `moov` says about the times of fragments.
 #[derive(Debug, PartialEq, Eq)]
-struct Header {
-    timescale: u32,
+pub(crate) struct Header {
+    pub(crate) timescale: u32,
     default_duration: u32,
     default_flags: u32,
     /// What the edit list adds to every decode time, in ticks of the track.
-    shift: i64,
+    pub(crate) shift: i64,
     /// The media time of the first visible frame, in ticks of the track.
     shown_from: i64,
     nal_format: Option<NalFormat>,
@@ -194,6 +194,10 @@ impl NalFormat {
 }
 
 impl Header {
+    pub(crate) fn of_init(init: &[u8]) -> Option<Self> {
+        Self::read(find(init, b"moov")?).ok()
+    }
+
     fn read(moov: &[u8]) -> Result<Self, Mp4Error> {
         let broken = Mp4Error::Broken("moov");
         let trak = find(moov, b"trak").ok_or(broken.clone())?;
@@ -213,11 +217,6 @@ impl Header {
             nal_format: NalFormat::read(trak),
         })
     }
-}
-
-/// What the edit list of an init segment adds to every time, in ticks of the track.
-pub(crate) fn edit_shift(init: &[u8]) -> Option<i64> {
-    Some(Header::read(find(init, b"moov")?).ok()?.shift)
 }
 
 /// The ticks per second in an `mdhd` or `mvhd`.

@@ -78,6 +78,7 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
                 if args.port == vs_core::limit::DEFAULT_PORT { String::new() } else { format!(" -e {}", addrs[0]) };
             let kept = if args.keep || !is_ours { "" } else { ", removed on exit" };
             eprintln!("data in {}{kept}", dir.display());
+            eprintln!("in a browser: http://{}/", addrs[0]);
             eprintln!("next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C ends it");
             if nodes.len() > 1 {
                 let first = nodes[0].pid().unwrap_or_default();

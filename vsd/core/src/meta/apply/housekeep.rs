@@ -205,6 +205,11 @@ impl ApplyContext<'_, '_> {
         if !is_misplaced && self.delete_first_row::<MisplacedRows>(id)? {
             return Ok(());
         }
+        if let Some(asset) = &asset
+            && self.delete_unused_index_page(asset)?
+        {
+            return Ok(());
+        }
         let is_dead = asset.is_none_or(|asset| asset.state == AssetState::Dead);
         if is_dead && self.delete_first_row::<IndexPages>(id)? {
             return Ok(());
@@ -214,6 +219,24 @@ impl ApplyContext<'_, '_> {
             self.txn.delete::<Assets>(&id);
         }
         Ok(())
+    }
+
+    /// Returns whether there was a page of a track that was removed, or never committed.
+    fn delete_unused_index_page(&mut self, asset: &AssetRecord) -> Result<bool, ApplyError> {
+        if !asset.is_finished() || asset.pending.is_some() || !self.view().upgrade()?.has_track_changes() {
+            return Ok(false);
+        }
+        let mut after = None;
+        while let Some((id @ (_, hash, _), _)) =
+            page::<IndexPages>(self.txn, &key::<IndexPages>(&asset.id), after.as_ref(), 1)?.pop()
+        {
+            if asset.tracks.iter().all(|track| track.sha256 != hash) {
+                self.txn.delete::<IndexPages>(&id);
+                return Ok(true);
+            }
+            after = Some((asset.id, hash, u32::MAX));
+        }
+        Ok(false)
     }
 
     /// Returns whether the table had a row of the asset.

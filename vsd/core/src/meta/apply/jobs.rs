@@ -47,9 +47,9 @@ impl ApplyContext<'_, '_> {
             JobState::Running if known.state == JobState::Waiting => self.state_when_resumed(&known)?,
             _ => known.state,
         };
-        let JobRecord { id, kind, began_ms, node, asset, depends_on, .. } = known;
+        let JobRecord { id, kind, began_ms, node, asset, depends_on, renditions, .. } = known;
         let log = known.log.into_iter().chain(update.log.clone()).collect();
-        let job = JobRecord { id, kind, state, began_ms, node, asset, depends_on, log, ..update.clone() };
+        let job = JobRecord { id, kind, state, began_ms, node, asset, depends_on, renditions, log, ..update.clone() };
         self.put_job(job).map(|job| job_response(&job))
     }
 
@@ -84,7 +84,12 @@ impl ApplyContext<'_, '_> {
             (JobKind::Migrate, _) => {
                 if let Some(asset) = self.live_asset(job.asset)? {
                     let no_migration_until = self.now.plus_ms(MIGRATION_HOLD_MS);
-                    self.drop_pending(AssetRecord { no_migration_until, ..asset })?;
+                    let asset = AssetRecord { no_migration_until, ..asset };
+                    if asset.track_lease().is_some() {
+                        self.txn.put::<Assets>(&asset.id, &asset);
+                    } else {
+                        self.drop_pending(asset)?;
+                    }
                 }
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
@@ -185,14 +190,18 @@ impl ApplyContext<'_, '_> {
         }
         self.txn.put::<Jobs>(&job.id, &job);
         if is_over {
-            self.prune_ended_jobs()?;
+            self.prune_ended_jobs(job.id)?;
         }
         Ok(job)
     }
 
     /// Removes the oldest ended jobs.
-    fn prune_ended_jobs(&mut self) -> Result<(), ApplyError> {
-        let over: Vec<_> = self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
+    fn prune_ended_jobs(&mut self, just_ended: JobId) -> Result<(), ApplyError> {
+        let mut over: Vec<_> = self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
+        if self.view().upgrade()?.has_track_changes() {
+            // somebody may be waiting for a long job that has ended after many short ones
+            over.sort_by_key(|job| (job.id == just_ended, job.ended_ms));
+        }
         for job in over.iter().rev().skip(JOBS_ENDED_MAX) {
             self.txn.delete::<Jobs>(&job.id);
         }

@@ -10,7 +10,7 @@ use vs_core::{
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
-    media::index::PAGE_SEGMENTS,
+    media::rendition::Rendition,
 };
 
 use super::{
@@ -22,7 +22,7 @@ use crate::meta::{
         assets::{AssetRecord, Assets, Cleanup, CleanupCursor, PendingVersion, TrackLease},
         jobs::{JOB_TEXT_CHARS_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState},
         layouts,
-        parts::{IndexPages, MisplacedRows, Parts, is_track_name},
+        parts::{MisplacedRows, Parts, is_track_name},
         rejection::{Reason, Subject},
         response::Response,
         settings::SettingName,
@@ -165,10 +165,11 @@ impl ApplyContext<'_, '_> {
         if [first(TrackKind::Original), first(TrackKind::Video).or(first(TrackKind::Audio))].contains(&Some(at)) {
             return reject(Reason::TrackNeeded { track: name.to_owned() });
         }
-        let removed = asset.tracks.remove(at);
-        if asset.tracks.iter().all(|track| track.sha256 != removed.sha256) {
-            (0..removed.segments.div_ceil(PAGE_SEGMENTS))
-                .for_each(|no| self.txn.delete::<IndexPages>(&(id, removed.sha256, no)));
+        asset.tracks.remove(at);
+        let made_of_it = Rendition::Aac { source: name.to_owned() }.to_string();
+        for mut job in self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(id)) {
+            job.renditions.retain(|rendition| *rendition != made_of_it);
+            self.put_job(job)?;
         }
         let version = asset.highest_version.next();
         self.raise_version(&mut asset, version)?;
@@ -206,13 +207,17 @@ impl ApplyContext<'_, '_> {
     fn check_staying(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
         let current = self.view().current_epoch()?.unwrap_or_default();
         let is_stopped = self.view().cluster()?.is_some_and(|cluster| cluster.moves_stopped_until >= current);
-        if asset.placement_epoch == current || is_stopped {
+        if asset.placement_epoch == current || is_stopped || asset.damaged {
             return Ok(());
         }
-        match self.check_target_layout(asset, asset.scheme, current) {
-            Ok(_) => reject(Reason::AssetMoving { asset: asset.id }),
-            Err(ApplyError::Rejected(_)) => Ok(()),
-            Err(error) => Err(error),
+        let members = |epoch| {
+            self.view().layout(epoch).map(|layout| layout.map_or(0, |layout| layout.width().min(asset.scheme.width())))
+        };
+        // repair does not move it to fewer nodes
+        if members(current)? < members(asset.placement_epoch)? {
+            Ok(())
+        } else {
+            reject(Reason::AssetMoving { asset: asset.id })
         }
     }
 
