@@ -39,7 +39,7 @@ complete -c vsd -n "__fish_vsd_needs_command" -f -a "help" -d 'Print this messag
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l join -d 'Join the cluster of these nodes instead of beginning a library' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l user -d 'Give the directories to this user, whom the service runs as' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand init" -l role -d 'Roles of this node: metadata, storage, uploader' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l advertise -d 'Address that other nodes use for this one' -r
@@ -49,7 +49,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand init" -l new -d 'Begin a library
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l insecure -d 'Allow other addresses than loopback, without encryption'
 complete -c vsd -n "__fish_vsd_using_subcommand init" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Roles of this node: metadata, storage, uploader' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l advertise -d 'Address that other nodes use for this one' -r
@@ -110,7 +110,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "info" -d 'Read a whole file, check it, and say what is in it'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l role -d 'Roles of this node: metadata, storage, uploader' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l advertise -d 'Address that other nodes use for this one' -r

@@ -22,7 +22,7 @@ use super::{
 };
 use crate::{
     encode::ladder::{key_times_us, missing_renditions, plan},
-    upload::{ffmpeg_args::FfmpegVersion, mp4::edit_shift},
+    upload::{ffmpeg_args::FfmpegVersion, mp4::Header},
 };
 
 const SECOND: u64 = 1_000_000;
@@ -202,7 +202,7 @@ proptest! {
             served.extend(retimer.push(rest.split_to(bytes.min(rest.len()))));
         }
         let shift = i64::from(delay_ms) * 90 - i64::from(skipped);
-        assert_eq!(served.concat(), track(shift - edit_shift(&patched).expect("valid")));
+        assert_eq!(served.concat(), track(shift - Header::of_init(&patched).expect("valid").shift));
     }
 
     #[test]
