@@ -20,7 +20,8 @@ use vs_tests::{
 fn start_node() -> Node {
     let dir = std::env::var_os("VS_FFMPEG_DIR").map(PathBuf::from).unwrap_or_default();
     let [ffmpeg, ffprobe] = ["ffmpeg", "ffprobe"].map(|name| format!("media.{name}={}", dir.join(name).display()));
-    Node::start(&[&ffmpeg, &ffprobe])
+    // the table has the tracks of the upload, to which a worker would add
+    Node::start(&[&ffmpeg, &ffprobe, "node.roles=metadata,storage,uploader"])
 }
 
 fn text(value: &Value) -> &str {

@@ -524,6 +524,12 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
 }
 
 #[test]
+fn a_tiny_form_is_received() {
+    let answer = expect(202, &Node::start(&[]), "POST", "/upload", &[FORM], &form("Tiny", b"hello"));
+    assert_eq!(parsed(&answer)["durable_bytes"], 5);
+}
+
+#[test]
 fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
     let (node, file) = (Node::start(&["gateway.cache=16MiB"]), padded(50_000_000));
     let body = form("Large", &file);

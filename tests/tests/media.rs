@@ -65,7 +65,8 @@ fn all_real_videos_download_and_play_unchanged() {
 fn check_real_videos(every_nth: usize) {
     let Some(folder) = collection::folder() else { return };
     let files: Vec<_> = collection::files(&folder, false).into_iter().step_by(every_nth).collect();
-    let mut node = Node::start(&[]);
+    // without a worker, which would add tracks to those of the file
+    let mut node = Node::start(&["node.roles=metadata,storage,uploader"]);
     let tools = node.tools().clone();
     let work_dir = node.work_dir();
     let problems = check_all(&files, |file, worker| {

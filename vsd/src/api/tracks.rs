@@ -102,7 +102,7 @@ fn ready_asset(view: &View<'_>, name: &str) -> Result<AssetRecord, Failure> {
 fn check_not_encoding(asset: &AssetRecord) -> Result<(), Failure> {
     let Some(job) = asset.pending.and_then(|pending| pending.lease?.job) else { return Ok(()) };
     Err(Failure::new(ErrorCode::Conflict, "a rendition of the video is being made")
-        .hint(format!("wait for it: `vsctl job watch {job}`")))
+        .hint(format!("wait for it with `vsctl job watch {job}`, or stop it with `vsctl job pause {job}`")))
 }
 
 pub(crate) fn not_indexed() -> Failure {

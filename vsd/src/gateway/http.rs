@@ -1,13 +1,20 @@
 //! What all routes share: parameters, JSON, and errors as `application/problem+json` (RFC 9457).
 
+use std::time::Duration;
+
 use axum::{
-    extract::{FromRequestParts, Path},
+    body::Body,
+    extract::{FromRequestParts, Path, Request},
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
+use tokio_stream::StreamExt;
 use vs_core::error::{ErrorCode, Exit, Failure};
+
+/// Shorter than the patience of the `Upload` service.
+const BODY_IDLE: Duration = Duration::from_secs(45);
 
 pub(super) type Reply = Result<Response, Problem>;
 
@@ -52,6 +59,21 @@ impl IntoResponse for Problem {
 
 pub(super) fn invalid(what: impl ToString) -> Failure {
     Failure::new(ErrorCode::Invalid, what.to_string())
+}
+
+/// A body has broken off. Its client may try again.
+pub(super) fn interrupted(why: impl ToString) -> Problem {
+    Problem(
+        StatusCode::BAD_REQUEST,
+        Failure::new(ErrorCode::Timeout, "the body did not arrive whole").because(why.to_string()),
+    )
+}
+
+/// Fails the body of a client that has gone, which would keep its connection and its memory.
+pub(super) async fn limit_idle_time(request: Request) -> Request {
+    request.map(|body| {
+        Body::from_stream(body.into_data_stream().timeout(BODY_IDLE).map(|read| read.map_err(axum::Error::new)?))
+    })
 }
 
 pub(super) fn not_found(what: &str) -> Failure {

@@ -6,14 +6,14 @@ use axum::{
     Router,
     handler::Handler,
     http::StatusCode,
-    middleware::{from_fn, from_fn_with_state},
+    middleware::{from_fn, from_fn_with_state, map_request},
     routing::{self, MethodRouter},
 };
 
 use super::{
     cluster,
     guard::guard,
-    http::{Problem, invalid, not_found, typed},
+    http::{Problem, invalid, limit_idle_time, not_found, typed},
     state::Gateway,
     streams, thumbnails, tus, uploads, videos,
     web::{frame, library, status, upload, watch},
@@ -77,6 +77,7 @@ pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
         .method_not_allowed_fallback(async || {
             Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
         })
+        .layer(map_request(limit_idle_time))
         .layer(from_fn(frame::problems_as_pages))
         .layer(from_fn_with_state(gateway.names.clone(), guard))
         .with_state(gateway)

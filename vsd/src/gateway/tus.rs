@@ -13,12 +13,13 @@ use axum::{
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
 use bytes::Bytes;
+use http_body_util::LengthLimitError;
 use ring::digest;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::SessionState;
 
 use super::{
-    http::{InPath, Problem, Reply, header_text, invalid, not_found},
+    http::{InPath, Problem, Reply, header_text, interrupted, invalid, not_found},
     state::Shared,
     uploads::Upload,
 };
@@ -115,9 +116,12 @@ async fn verified(body: Body, checksum: &str) -> Result<Bytes, Problem> {
     };
     let read = tokio::time::timeout(CHECKED_BODY_TIMEOUT, axum::body::to_bytes(body, CHECKED_BYTES_MAX))
         .await
-        .map_err(invalid)?;
+        .map_err(interrupted)?;
     let too_long = invalid(format!("a body with a checksum has at most {CHECKED_BYTES_MAX} bytes"));
-    let bytes = read.map_err(|_| Problem(StatusCode::PAYLOAD_TOO_LARGE, too_long))?;
+    let bytes = read.map_err(|error| match error.into_inner() {
+        error if error.is::<LengthLimitError>() => Problem(StatusCode::PAYLOAD_TOO_LARGE, too_long),
+        error => interrupted(error),
+    })?;
     if BASE64_STANDARD.encode(tokio::task::block_in_place(|| digest::digest(algorithm, &bytes))) != expected {
         let status = StatusCode::from_u16(CHECKSUM_MISMATCH).expect("it has three digits");
         return Err(Problem(status, Failure::new(ErrorCode::Integrity, "the body does not match Upload-Checksum")));

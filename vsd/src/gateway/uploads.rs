@@ -14,9 +14,8 @@ use axum::{
     response::{IntoResponse, Redirect},
 };
 use bytes::{Bytes, BytesMut};
-use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join};
+use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join, stream};
 use multer::{Constraints, Multipart, SizeLimit};
-use tokio::time::timeout;
 use vs_client::{
     connect::{Client, channel::call},
     json::video::SessionRow,
@@ -25,12 +24,10 @@ use vs_core::{error::Failure, id::UploadId, limit::APPEND_BYTES_MAX};
 use vs_wire::{failure_from_status, v1};
 
 use super::{
-    http::{InPath, Reply, header_text, invalid, json_reply, not_found, wants_page},
+    http::{InPath, Problem, Reply, header_text, interrupted, invalid, json_reply, not_found, wants_page},
     state::{CALL_TIMEOUT, Gateway, Shared},
 };
 
-/// A client that sends nothing for this long has gone. Shorter than the patience of the `Upload` service.
-const BODY_IDLE: Duration = Duration::from_secs(45);
 /// After a restart the spool is read again for its hash.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
 const FIELD_BYTES_MAX: u64 = 64 << 10;
@@ -100,15 +97,15 @@ impl Upload {
     pub(super) async fn append<E: ToString>(
         &mut self,
         body: impl Stream<Item = Result<Bytes, E>>,
-    ) -> Result<u64, Failure> {
+    ) -> Result<u64, Problem> {
         let (id, mut offset) = (self.session.upload.clone(), self.session.durable_offset);
         let (mut pieces, requests) = mpsc::channel(1);
         let sending = async {
             // a body comes in slices of a few kB, and each piece costs a write
-            let mut body = pin!(body.map(|read| read.map_err(invalid)).ready_chunks(16));
+            let mut body = pin!(body.map(|read| read.map_err(interrupted)).ready_chunks(16));
             let mut ended = Ok(());
             while ended.is_ok()
-                && let Some(slices) = timeout(BODY_IDLE, body.next()).await.map_err(invalid)?
+                && let Some(slices) = body.next().await
             {
                 let mut bytes = BytesMut::new();
                 ended = slices.into_iter().try_for_each(|slice| slice.map(|slice| bytes.extend_from_slice(&slice)));
@@ -116,7 +113,7 @@ impl Upload {
                     let data = bytes.split_to(bytes.len().min(APPEND_BYTES_MAX)).freeze();
                     let piece = v1::AppendRequest { upload: id.clone(), offset, data };
                     offset += piece.data.len() as u64;
-                    ended = ended.and(pieces.send(piece).await.map_err(invalid));
+                    ended = ended.and(pieces.send(piece).await.map_err(interrupted));
                 }
             }
             pieces.close_channel();
@@ -163,6 +160,8 @@ pub(super) async fn form(State(gateway): Shared, headers: HeaderMap, body: Body)
         let bytes = read.map_err(invalid)?;
         if held.fetch_add(bytes.len(), Relaxed) > held_max { Err(invalid("a part has no end")) } else { Ok(bytes) }
     });
+    // it also gives up if the end comes together with the first bytes
+    let body = body.chain(stream::once(tokio::task::yield_now()).map(|()| Ok(Bytes::new())));
     let mut form = Multipart::with_constraints(body, boundary.map_err(|why| wrong(&why))?, rules);
     let mut fields = HashMap::new();
     let file = loop {
@@ -178,14 +177,14 @@ pub(super) async fn form(State(gateway): Shared, headers: HeaderMap, body: Body)
     let received = async {
         let size = upload.append(file.inspect(|_| held.store(0, Relaxed))).await?;
         if form.next_field().await.map_err(|why| wrong(&why))?.is_some() {
-            return Err(wrong(&"it takes one file, as its last field"));
+            return Err(wrong(&"it takes one file, as its last field").into());
         }
-        upload.finish(size).await
+        Ok::<_, Problem>(upload.finish(size).await?)
     };
-    if let Err(failure) = received.await {
+    if let Err(problem) = received.await {
         // nobody can resume it
         drop(upload.abort().await);
-        return Err(failure.into());
+        return Err(problem);
     }
     if wants_page(&headers) {
         return Ok(Redirect::to(&format!("/upload?id={}", upload.session.upload)).into_response());

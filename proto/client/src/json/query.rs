@@ -57,17 +57,22 @@ impl Query {
         list: impl Fn(v1::ListVideosRequest) -> F,
     ) -> Result<VideoPage, Failure> {
         let (mut items, mut token, mut age_ms) = (Vec::new(), String::new(), None);
+        let end = self.from.skip.saturating_add(self.limit);
         loop {
             let page = list(self.filter.request(PAGE_ITEMS_MAX, token)).await?;
             age_ms = age_ms.max(page.age_ms);
             items.extend(self.matching(&page.items).map(|(_, item)| item));
+            // memory follows the page that is asked for, not the library
+            if items.len() / 2 > end {
+                sort.apply(&mut items);
+                items.truncate(end + 1);
+            }
             token = page.next_page_token;
             if token.is_empty() {
                 break;
             }
         }
         sort.apply(&mut items);
-        let end = self.from.skip.saturating_add(self.limit);
         let next = (items.len() > end).then(|| PageToken { skip: end, token: String::new() });
         let items = items.into_iter().skip(self.from.skip).take(self.limit).collect();
         Ok(VideoPage { items, next, age_ms })

@@ -48,7 +48,8 @@ async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
         let view = state.view();
         let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
         let Some(asset) = asset else { return Ok(true) };
-        if !asset.is_finished() || !view.upgrade()?.has_track_changes() {
+        let is_trashed = view.videos_of(id, PAGE_ITEMS_MAX)?.iter().all(|video| video.trashed.is_some());
+        if is_trashed || !asset.is_finished() || !view.upgrade()?.has_track_changes() {
             return Ok(false);
         }
         let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };

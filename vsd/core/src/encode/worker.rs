@@ -46,6 +46,9 @@ use crate::{
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_DELAY: Duration = Duration::from_secs(5);
+const CLUSTER_RETRY_DELAY: Duration = Duration::from_secs(60);
+/// No rendition begins while a disk is this full: the rest is for repairs.
+const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
 const ATTEMPTS_MAX: u32 = 3;
 
@@ -87,7 +90,11 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
             continue;
         }
         on_failure(job.id, &failure);
-        if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
+        if matches!(failure.code, ErrorCode::NoSpace | ErrorCode::NoQuorum | ErrorCode::Unreachable) {
+            // the video is not the reason
+            new.abort(None).await;
+            node.sleep(CLUSTER_RETRY_DELAY).await;
+        } else if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
             new.abort(Some(failure.to_string())).await;
         } else {
             failures.insert(job.id, attempts);
@@ -99,6 +106,15 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
 
 fn next_job(node: &impl NodeHost) -> Option<(AssetId, JobRecord)> {
     let state = node.local_state();
+    let layout = node.layouts().current(&state.view()).ok()??;
+    if node
+        .cluster_view()
+        .nodes
+        .iter()
+        .any(|other| layout.contains(other.id) && other.state.is_up() && other.used_percent() >= DISK_PERCENT_MAX)
+    {
+        return None;
+    }
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).ok()?.into_iter();
     let open = jobs.filter(|job| job.kind == JobKind::Encode && !job.state.is_over());
     open.filter_map(|job| Some((job.asset?, job))).find(|(asset, job)| {

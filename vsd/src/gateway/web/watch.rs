@@ -92,7 +92,8 @@ fn player(id: &str, presentation: &Presentation, gateways: &str) -> Markup {
         @if !presentation.plays_in_browsers() {
             p.note {
                 "Most browsers lack the format of this video. It plays once a worker has "
-                a href="/status" { "converted it" } ". mpv and VLC play it now."
+                a href="/status" { "converted it" } ". If no job is listed: " code { "vsctl track add " (id) " none" }
+                ". mpv and VLC play it now."
             }
         }
         script defer src=(asset_url("hls.min.js")) {}
