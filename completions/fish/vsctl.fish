@@ -97,7 +97,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l title -d 'The vid
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l description -d 'What the video is about' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l tag -d 'A tag; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l id-file -d 'Write the ids of the videos to this file' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l renditions -d 'none, auto or sizes such as 720p,360p' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l renditions -d 'auto, or sizes like 720p,360p' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l keep-original -d 'Keep the uploaded file as well' -r -f -a "true\t''
 false\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l redundancy -d 'auto, replicate[:N] or erasure' -r
@@ -105,7 +105,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l include -d 'Only 
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l exclude -d 'No such files in folders; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l files-from -d 'Upload the paths in this list; - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s j -l jobs -d 'Files to upload at the same time' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'If the library has the same bytes already' -r -f -a "skip\t'Return the existing video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'If the library has the same bytes' -r -f -a "skip\t'Return the existing video'
 new\t'Create another video'
 error\t'Refuse'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r

@@ -226,7 +226,7 @@ fn chunks_can_be_put_and_read_but_not_deleted_over_http() {
     }
     assert_eq!(ask("GET", &format!("/chunk/{asset}/{}", sha256_of(b"nowhere")), &[], &[]).status, 404);
     for (path, status) in
-        [("/livez", 200), ("/readyz", 200), ("/metrics", 200), ("/ping", 200), ("/", 404), ("/../etc/passwd", 404)]
+        [("/livez", 200), ("/readyz", 200), ("/metrics", 200), ("/ping", 200), ("/", 200), ("/../etc/passwd", 404)]
     {
         assert_eq!(ask(if path == "/ping" { "HEAD" } else { "GET" }, path, &[], &[]).status, status, "{path}");
     }

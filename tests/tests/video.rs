@@ -47,6 +47,7 @@ const LS_KEYS: &[&str] = &[
     "width",
     "height",
     "missing_ms",
+    "last_viewed_at",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",
@@ -369,7 +370,7 @@ fn nodes_status_and_versions_are_shown() {
     let nodes = tools.vsctl(&["node", "ls", "-o", "json"]).ok().json();
     let item = &nodes["items"][0];
     assert_eq!(keys(item), NODE_KEYS);
-    assert_eq!(item["roles"], serde_json::json!(["metadata", "storage", "uploader"]));
+    assert_eq!(item["roles"], serde_json::json!(["metadata", "storage", "uploader", "gateway", "worker"]));
     let row = ["id", "addr", "zone", "state"].map(|key| item[key].as_str().expect("the value is text"));
     assert_eq!(row, ["n1", node.addr(), "cellar", "up"]);
     assert_eq!((&item["leader"], nodes["items"].as_array().map(Vec::len)), (&true.into(), Some(1)));

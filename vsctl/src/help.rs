@@ -7,25 +7,13 @@ pub(crate) const HELP_COLUMNS: usize = 80;
 
 const GROUPS: &[(&str, &[&str])] = &[
     ("Library", &["ls", "find", "show", "download", "rename", "tag", "edit", "rm", "trash", "restore", "purge"]),
-    ("Uploads", &["upload", "session"]),
+    ("Uploads", &["upload", "session", "track"]),
     ("Cluster", &["status", "df", "node", "cluster", "settings", "context"]),
     ("Repair and redundancy", &["repair", "scrub", "rebalance", "redundancy", "job"]),
 ];
 /// Commands that the overview only names.
-const MORE: &[&str] = &[
-    "video",
-    "track",
-    "chunk",
-    "layout",
-    "compact",
-    "bench",
-    "lab",
-    "config",
-    "completions",
-    "man",
-    "version",
-    "help",
-];
+const MORE: &[&str] =
+    &["video", "chunk", "layout", "compact", "bench", "lab", "config", "completions", "man", "version", "help"];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view", "stream"], "vsplay ID"),

@@ -72,7 +72,7 @@ pub(crate) struct UploadArgs {
     /// Write the ids of the videos to this file
     #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
     id_file: Option<PathBuf>,
-    /// none, auto or sizes such as 720p,360p
+    /// auto, or sizes like 720p,360p
     #[arg(long, value_name = "LIST", default_value = "none")]
     renditions: String,
     /// Keep the uploaded file as well
@@ -100,7 +100,7 @@ pub(crate) struct UploadArgs {
     /// Start over instead of resuming an earlier upload
     #[arg(long)]
     no_resume: bool,
-    /// If the library has the same bytes already
+    /// If the library has the same bytes
     #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
     on_duplicate: OnDuplicate,
     /// Go on with other files when one fails

@@ -142,7 +142,10 @@ impl Presentation {
     /// One stream for each audio track of the file. The first one is the default.
     #[must_use]
     pub fn audio(&self, audience: Audience) -> Vec<&Stream> {
-        let is_made_of_another = |stream: &Stream| matches!(stream.rendition(), Some(Rendition::Aac { source }) if self.stream(&source).is_some());
+        let is_made_of_another = |stream: &Stream| match stream.rendition() {
+            Some(Rendition::Aac { source }) => self.stream(&source).is_some(),
+            _ => false,
+        };
         let mut offered: Vec<_> = self.of_kind(TrackKind::Audio).filter(|stream| !is_made_of_another(stream)).collect();
         if audience == Audience::Browsers {
             for stream in &mut offered {

@@ -33,7 +33,7 @@ pub(super) fn asset_url(name: &str) -> String {
     format!("/assets/{}/{name}", *ASSETS_VERSION)
 }
 
-pub(in crate::gateway) async fn asset(InPath([version, file]): InPath<[String; 2]>) -> Reply {
+pub(crate) async fn asset(InPath([version, file]): InPath<[String; 2]>) -> Reply {
     let (_, kind, text) = ASSETS.into_iter().find(|(name, ..)| *name == file).ok_or_else(|| not_found("such file"))?;
     // the page may be of a node with another release
     let caching = if version == *ASSETS_VERSION { CACHE_FOR_EVER } else { "no-store" };
@@ -86,7 +86,7 @@ impl Frame<'_> {
     }
 }
 
-pub(in crate::gateway) async fn problems_as_pages(request: Request, next: Next) -> Response {
+pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response {
     let wants_page = wants_page(request.headers());
     let response = next.run(request).await;
     let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else { return response };

@@ -25,7 +25,7 @@ const TABS: [(&str, &str); 4] = [("Newest", ""), ("Popular", "popular"), ("A to 
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(default)]
-pub(in crate::gateway) struct Shown {
+pub(crate) struct Shown {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(super) q: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -39,7 +39,7 @@ impl Shown {
     }
 }
 
-pub(in crate::gateway) async fn page(State(gateway): Shared, Params(shown): Params<Shown>) -> Reply {
+pub(crate) async fn page(State(gateway): Shared, Params(shown): Params<Shown>) -> Reply {
     let is_trash = shown.tab == "trash";
     let (filter, sort) =
         if is_trash { ("status=trashed".to_owned(), String::new()) } else { (String::new(), shown.tab.clone()) };

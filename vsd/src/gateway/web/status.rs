@@ -9,7 +9,7 @@ use vs_wire::v1::{self, Consistency};
 use super::frame::Frame;
 use crate::gateway::{http::Reply, state::Shared};
 
-pub(in crate::gateway) async fn page(State(gateway): Shared) -> Reply {
+pub(crate) async fn page(State(gateway): Shared) -> Reply {
     let (status, repair, jobs) =
         tokio::join!(gateway.services.build_status(Consistency::Stale), gateway.repair(), gateway.open_jobs());
     let (status, cluster) = (status?, gateway.services.meta.cluster_state());

@@ -16,11 +16,11 @@ use crate::gateway::{
 };
 
 #[derive(Deserialize)]
-pub(in crate::gateway) struct Posted {
+pub(crate) struct Posted {
     id: Option<String>,
 }
 
-pub(in crate::gateway) async fn page(State(gateway): Shared, Params(Posted { id }): Params<Posted>) -> Reply {
+pub(crate) async fn page(State(gateway): Shared, Params(Posted { id }): Params<Posted>) -> Reply {
     if let Some(id) = id {
         let session = gateway.find_upload(&id).await?.session;
         return match (session.state(), session.failure) {

@@ -31,7 +31,7 @@ use crate::{
 
 const OTHER_GATEWAYS_MAX: usize = 8;
 
-pub(in crate::gateway) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
+pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
     let state = gateway.catch_up().await;
     let (video, detail) = gateway.detail(id, Consistency::Stale).await?;
     let media = if video.status() == VideoStatus::Ready { Some(gateway.open(state, &video.id).await?) } else { None };
@@ -156,7 +156,7 @@ struct Change {
     revision: u64,
 }
 
-pub(in crate::gateway) async fn change(State(gateway): Shared, InPath(video): InPath, body: Body) -> Reply {
+pub(crate) async fn change(State(gateway): Shared, InPath(video): InPath, body: Body) -> Reply {
     let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
     let Change { action, title, description, revision } = serde_urlencoded::from_bytes(&body).map_err(invalid)?;
     let description = description.map(|text| text.replace("\r\n", "\n"));
