@@ -46,7 +46,6 @@ use crate::{
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_DELAY: Duration = Duration::from_secs(5);
-const CLUSTER_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// No rendition begins while a disk is this full: the rest is for repairs.
 const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
@@ -90,11 +89,7 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
             continue;
         }
         on_failure(job.id, &failure);
-        if matches!(failure.code, ErrorCode::NoSpace | ErrorCode::NoQuorum | ErrorCode::Unreachable) {
-            // the video is not the reason
-            new.abort(None).await;
-            node.sleep(CLUSTER_RETRY_DELAY).await;
-        } else if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
+        if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
             new.abort(Some(failure.to_string())).await;
         } else {
             failures.insert(job.id, attempts);
