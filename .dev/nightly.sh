@@ -3,7 +3,7 @@
 #
 #   .dev/nightly.sh [--minutes M] [--dir DIR]     M minutes per timed suite (default 60); default DIR: target/nightly
 #
-# Runs the simulator, its mutants, the chunk store model, cluster histories under faults and the fuzzers. A failed suite
+# Runs the simulator, its mutants, property tests, the chunk store model, cluster histories under faults and the fuzzers. A failed suite
 # does not stop the others. Writes DIR/summary.txt, DIR/summary.json and DIR/NAME.log. Exits with 1 on any failure.
 set -euo pipefail
 usage() { sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 2; }
@@ -37,6 +37,7 @@ part() {
 }
 # other seeds every night
 part simulator cargo sim --minutes "$minutes" --from "$(date -u +%Y%m%d)00000"
+part properties env PROPTEST_RNG_SEED="$(date -u +%Y%m%d)" cargo test --quiet --package vs-core --package vsd-core --package vsplay-core
 part mutants cargo sim --mutant all --seeds 0..3000
 part model cargo model -- --minutes "$minutes"
 part histories env VS_HISTORY_MINUTES="$minutes" cargo test --quiet --package vs-tests --test histories -- --ignored --nocapture one_history_after

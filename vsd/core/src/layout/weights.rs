@@ -38,6 +38,8 @@ const RELIEF_MIN_PPM: u64 = 10_000;
 const WEIGHT_BITS: u32 = 6;
 /// Rounds of the search for new weights.
 const ROUNDS_MAX: usize = 32;
+/// Where the target cannot be reached, nodes only hand the excess back and forth. Higher ones are tried in these steps.
+const AIM_STEP_PPM: usize = 10_000;
 
 /// Disk usage of the nodes.
 #[derive(Clone, Copy, Debug)]
@@ -174,23 +176,29 @@ impl<'a> FillModel<'a> {
         };
         let mut best = (excess(&now), now.clone());
         let enough = best.0.saturating_sub(RELIEF_MIN_PPM);
-        let mut weights = now.clone();
-        for _ in 0..ROUNDS_MAX {
-            weights = self.lowered_once(&weights);
-            let excess = excess(&weights);
-            if excess < best.0 {
-                best = (excess, weights.clone());
+        for aim in (self.aim..=self.limit.max(REFUSE_PPM)).step_by(AIM_STEP_PPM) {
+            let mut weights = now.clone();
+            for _ in 0..ROUNDS_MAX {
+                let lower = self.lowered_once(&weights, aim);
+                if lower == weights || best.0 == 0 {
+                    break;
+                }
+                weights = lower;
+                let excess = excess(&weights);
+                if excess < best.0 {
+                    best = (excess, weights.clone());
+                }
             }
         }
         if best.0 <= enough { best.1 } else { now }
     }
 
     /// One round: nodes that are too full get the weight for the target, and the others their share.
-    fn lowered_once(&self, weights: &[u32]) -> Vec<u32> {
+    fn lowered_once(&self, weights: &[u32], aim: u64) -> Vec<u32> {
         let fills = self.fills_at(weights);
         let all: f64 = weights.iter().map(|weight| f64::from(*weight)).sum();
-        let over = |at: usize| fills[at].filter(|fill| *fill > self.limit);
-        let change = |at: usize| over(at).and_then(|fill| self.change(at, self.aim, fill));
+        let over = |at: usize| fills[at].filter(|fill| *fill > self.limit.max(aim));
+        let change = |at: usize| over(at).and_then(|fill| self.change(at, aim, fill));
         let desired = |at: usize| change(at).map(|change| f64::from(weights[at]) / all * change);
         let given: f64 = (0..weights.len()).filter_map(desired).sum();
         let stays: f64 = (0..weights.len()).filter(|at| desired(*at).is_none()).map(|at| f64::from(weights[at])).sum();

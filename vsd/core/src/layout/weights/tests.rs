@@ -176,6 +176,21 @@ fn filled(nodes: &[LayoutNode], total_bytes: &[u64], widths: &BTreeMap<usize, u6
     nodes.iter().map(|node| node.id).zip(usage).collect()
 }
 
+#[test]
+fn nodes_fill_evenly_where_the_target_cannot_be_reached() {
+    let totals = [356, 304, 100, 224, 100, 197, 128].map(|total| total * GIB);
+    let part = totals.iter().sum::<u64>() / 100 * 78 / 81;
+    let widths = BTreeMap::from([(1, part * 41), (9, part * 40)]);
+    let mut chosen = equal(7);
+    chosen[3].weight_milli = 1;
+    let rested = (0..EPOCHS_MAX).fold(chosen.clone(), |now, _| {
+        let usage = filled(&now, &totals, &widths);
+        weights_by_fullness(&layout(&now), &chosen, &ClusterDisks { usage: &usage, is_settled: true, widths: &widths })
+    });
+    let usage = filled(&rested, &totals, &widths);
+    assert!(usage.values().all(|usage| usage.fill_ppm() <= Some(FULL_PPM + SLACK)), "{rested:?} {usage:?}");
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
 
