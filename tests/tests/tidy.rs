@@ -13,7 +13,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vsd-core", &["vs-core"]),
     ("vsplay-core", &["vs-core"]),
     ("vsd", &["vs-core", "vs-wire", "vs-client", "vsd-core"]),
-    ("vsctl", &["vs-core", "vs-wire", "vs-client"]),
+    ("vsctl", &["vs-core", "vs-wire", "vs-client", "vsplay-core"]),
     ("vsplay", &["vs-core", "vs-wire", "vs-client", "vsplay-core"]),
     ("vs-tests", &["vs-core", "vs-wire", "vs-client", "vsd-core", "vsd", "vsctl", "vsplay"]),
     ("vs-sim", &["vs-core", "vsd-core", "vsplay-core"]),

@@ -1,21 +1,30 @@
 //! The command line.
 
-use std::{path::PathBuf, time::Duration};
+use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
-use clap::{ArgAction, Command, CommandFactory, Parser, ValueEnum};
+use clap::{
+    ArgAction, Command, CommandFactory, Parser,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
 use vs_client::cli::flags::{self, CommonArgs, Program};
 use vs_core::{
     error::{ErrorCode, Failure},
     unit::{human_bytes, parse_bytes, parse_duration},
 };
-use vsplay_core::settings::{CONCURRENCY_MAX, MEMORY_BYTES_MIN, PlayerSettings};
+use vsplay_core::{
+    lab::network::{NODES, Profile, Scenario},
+    picker::Scheduler,
+    settings::{CONCURRENCY_MAX, MEMORY_BYTES_MIN, PlayerSettings, SPEEDS},
+};
+
+use crate::options::{Options, PlayerKind, TrackSelection, VideoMode, is_stdout};
 
 /// The screen that the help fits.
 const HELP_COLUMNS: usize = 80;
 #[cfg(test)]
 const HELP_ROWS: usize = 40;
 
-/// `--help` fits one screen of 80x40. The man page has more.
+/// `--help` fits one screen of 80x40. `--help-all` and the man page have more.
 const HELP: &str = "\
 {about}. VIDEO-ID is an id, a unique prefix or a title.
 
@@ -31,7 +40,7 @@ Examples:
   vsplay 8f3c2a1e --start 1:30 --audio deu
   vsplay --headless --no-clock -O video.mp4 --report report.json 8f3c2a1e
 
-Press ? during playback for the keys. This release plays no sound.
+Press ? during playback for the keys.
 Environment variables set global options, as in VSPLAY_TIMEOUT=1min.
 Exit codes: 0 ended or quit, 2 usage, 5 unknown video or track, 7 unreachable,
 8 no intact copy of a chunk, 10 start timed out, 13 not supported.";
@@ -42,9 +51,12 @@ Exit codes: 0 ended or quit, 2 usage, 5 unknown video or track, 7 unreachable,
 #[command(help_template = HELP, after_long_help = AFTER_LONG_HELP, disable_help_flag = true)]
 #[command(arg_required_else_help = true)]
 pub(crate) struct Args {
-    /// Id, unique prefix of it, exact title, or @last
-    #[arg(value_name = "VIDEO-ID|@last", hide_short_help = true)]
-    id: String,
+    /// Id, unique prefix of it, exact title, or @last; several play in turn
+    #[arg(value_name = "VIDEO-ID|@last", hide_short_help = true, required_unless_present = "folder")]
+    id: Vec<String>,
+    /// Play the videos of an uploaded folder, by file name
+    #[arg(long, value_name = "NAME", conflicts_with = "id")]
+    folder: Option<String>,
     #[command(flatten)]
     pub(crate) common: CommonArgs,
 
@@ -52,24 +64,41 @@ pub(crate) struct Args {
     #[arg(short = 'Q', long, value_name = "NAME", default_value = "auto")]
     quality: String,
     /// Start position, as in 90s or 1:30
-    #[arg(long, value_name = "TIME", value_parser = position, default_value = "0s", hide_default_value = true)]
-    start: Duration,
+    #[arg(long, value_name = "TIME", value_parser = position)]
+    start: Option<Duration>,
     /// End position
     #[arg(long, value_name = "TIME", value_parser = position)]
     end: Option<Duration>,
+    /// From 0.25 to 4
+    #[arg(long, value_name = "X", default_value = "1", value_parser = speed)]
+    speed: f64,
+    /// Go on where the video was left, also with --headless
+    #[arg(long, overrides_with = "no_resume", hide_short_help = true)]
+    resume: bool,
+    /// Start at the beginning, not where the video was left
+    #[arg(long)]
+    no_resume: bool,
     /// Audio track by language or name [default: the first]
     #[arg(long, value_name = "LANG|off")]
     audio: Option<String>,
-    /// Subtitles to download, not shown yet
+    /// Subtitles by language or name
     #[arg(long, value_name = "LANG|off", default_value = "off")]
     subs: String,
-    /// Draw the video in half-blocks (half) or not (off)
+    /// auto, kitty, sixel, octant, quadrant, half, ascii, off
     #[arg(long, value_name = "HOW", value_enum, default_value = "auto")]
     #[arg(hide_possible_values = true, hide_default_value = true)]
     video: VideoMode,
+    /// builtin, mpv, ffplay or none
+    ///
+    /// The default is builtin, and none with --headless.
+    #[arg(long, value_name = "NAME", value_enum, hide_possible_values = true)]
+    player: Option<PlayerKind>,
     /// Print help
     #[arg(short, long, action = ArgAction::HelpShort)]
     help: Option<bool>,
+    /// Also the options for buffer, scheduler and hedging
+    #[arg(long, action = ArgAction::HelpLong)]
+    help_all: Option<bool>,
 
     /// Write the played track to a file
     ///
@@ -83,6 +112,11 @@ pub(crate) struct Args {
     /// Write the state as a JSON object every second
     #[arg(long, value_name = "FILE|-", help_heading = OUTPUT)]
     status_json: Option<PathBuf>,
+    /// The dashboard as a web page [default: 127.0.0.1:8888]
+    ///
+    /// Whoever reaches the address can control the player.
+    #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = SERVE_ADDR, value_parser = address, help_heading = OUTPUT)]
+    serve: Option<SocketAddr>,
     /// Play without a terminal
     #[arg(long, help_heading = OUTPUT)]
     headless: bool,
@@ -102,53 +136,35 @@ pub(crate) struct Args {
     /// Buffer that always starts playback
     #[arg(long, value_name = "TIME", default_value = "10", value_parser = seconds, help_heading = BUFFER)]
     start_buffer: Duration,
-    /// Memory limit for chunks
+    /// Memory for chunks; up to 2 GiB more go to TMPDIR or /var/tmp
     #[arg(long, value_name = "SIZE", default_value = "500MiB", value_parser = memory, help_heading = BUFFER)]
     mem: u64,
     /// How often nodes are pinged
     #[arg(long, value_name = "TIME", default_value = "3s", value_parser = interval, help_heading = BUFFER)]
     ping_interval: Duration,
+    /// How nodes are chosen
+    #[arg(long, value_name = "NAME", default_value = "smart", value_parser = scheduler(), help_heading = BUFFER)]
+    scheduler: Scheduler,
+    /// Whether the smart scheduler asks a second node for a late chunk
+    #[arg(long, value_name = "WHEN", default_value = "auto", value_parser = ["auto", "off"], help_heading = BUFFER)]
+    hedge: String,
+    /// Prefer the nodes of this zone while they are fast enough
+    #[arg(long, value_name = "ZONE", help_heading = BUFFER)]
+    zone: Option<String>,
+    /// Price of a GiB from a node or zone: the cheapest that is fast enough is used
+    #[arg(long, value_name = "NAME=PRICE", value_delimiter = ',', value_parser = cost, help_heading = BUFFER)]
+    cost: Vec<(String, f64)>,
+    /// Slow down the links to N of every three nodes (default 1), as `vsctl lab netem` lists
+    #[arg(long, value_name = "PROFILE[:N]", value_parser = netem, help_heading = BUFFER)]
+    netem: Option<Scenario>,
 }
+
+const SERVE_ADDR: &str = "127.0.0.1:8888";
 
 const OUTPUT: &str = "Output options";
-const BUFFER: &str = "Buffer options";
+const BUFFER: &str = "Fetch options";
 /// Shorter intervals would measure the load of the pings.
 const PING_INTERVAL_MIN: Duration = Duration::from_millis(100);
-
-/// How the video is drawn.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum VideoMode {
-    Auto,
-    Half,
-    Off,
-    Kitty,
-    Sixel,
-    Ascii,
-}
-
-/// The tracks that the command line asks for.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct TrackSelection {
-    /// Name of the video track; none for the first.
-    pub(crate) quality: Option<String>,
-    pub(crate) video: bool,
-    /// Language or name, or `off`; none for the first.
-    pub(crate) audio: Option<String>,
-    pub(crate) subs: Option<String>,
-}
-
-/// The checked command line.
-#[derive(Clone, Debug)]
-pub(crate) struct Options {
-    /// Id, prefix or title of the video.
-    pub(crate) video: String,
-    pub(crate) tracks: TrackSelection,
-    pub(crate) settings: PlayerSettings,
-    pub(crate) output: Option<PathBuf>,
-    pub(crate) report: Option<PathBuf>,
-    pub(crate) status_json: Option<PathBuf>,
-    pub(crate) headless: bool,
-}
 
 /// The whole command line, for parsing, man pages and completions.
 #[must_use]
@@ -156,27 +172,19 @@ pub fn command() -> Command {
     // One line each, so that the help fits the screen.
     flags::with_env_vars(Args::command(), Program::Vsplay)
         .mut_args(|arg| arg.hide_env(true))
+        .mut_args(|arg| if arg.get_help_heading() == Some(BUFFER) { arg.hide_short_help(true) } else { arg })
         .mut_arg("stale", |arg| arg.help("Do not ask other nodes for the latest state"))
         .mut_arg("verbose", |arg| arg.help("Log to stderr; -vv and -vvv log more"))
         .mut_arg("color", |arg| arg.help("Colour output: auto, always or never").hide_possible_values(true))
 }
 
-/// Whether a path stands for standard output.
-pub(crate) fn is_stdout(path: &std::path::Path) -> bool {
-    path.as_os_str() == "-"
-}
-
 impl Args {
     /// Checks the combination of options.
     pub(crate) fn into_options(self, timeout: Duration) -> Result<Options, Failure> {
-        if matches!(self.video, VideoMode::Kitty | VideoMode::Sixel | VideoMode::Ascii) {
-            let how = self.video.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
-            return Err(Failure::new(
-                ErrorCode::NotSupported,
-                format!("this release cannot draw with `--video {how}`"),
-            )
-            .hint("use `--video half`"));
-        }
+        let player = self.player.unwrap_or(if self.headless { PlayerKind::None } else { PlayerKind::Builtin });
+        let is_fixed = self.output.is_some() || self.no_clock || player.program().is_some();
+        let saves_position = self.resume || (!self.headless && self.output.is_none());
+        self.check_combinations(player)?;
         self.check_ranges()?;
         self.check_stdout()?;
         let settings = PlayerSettings {
@@ -188,12 +196,27 @@ impl Args {
             ping_interval: self.ping_interval,
             progress_timeout: timeout,
             real_time: !self.no_clock,
-            start: self.start,
+            start: self.start.unwrap_or_default(),
             end: self.end,
+            speed: self.speed,
+            scheduler: self.scheduler,
+            seed: if self.scheduler == Scheduler::Random { rand::random() } else { 0 },
+            hedge: self.hedge == "auto",
+            adapts_quality: self.quality == "auto" && !is_fixed,
+            zone: self.zone,
+            costs_per_gib: self.cost,
         };
         Ok(Options {
-            video: self.id,
+            videos: self.id,
+            folder: self.folder,
+            mode: self.video,
+            player,
+            resumes: saves_position && !self.no_resume && self.start.is_none(),
+            saves_position,
+            serve: self.serve,
+            netem: self.netem.map(|scenario| scenario.links(0)),
             tracks: TrackSelection {
+                is_fixed,
                 quality: Some(self.quality).filter(|name| name != "auto"),
                 video: self.video != VideoMode::Off,
                 audio: self.audio,
@@ -207,9 +230,28 @@ impl Args {
         })
     }
 
+    fn check_combinations(&self, player: PlayerKind) -> Result<(), Failure> {
+        let is_list = self.id.len() > 1 || self.folder.is_some();
+        let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
+        let conflicts = [
+            (is_list && self.output.is_some(), "--output takes one video"),
+            (prefers_nodes && self.scheduler != Scheduler::Smart, "--zone and --cost need --scheduler smart"),
+            (
+                self.no_clock && (player != PlayerKind::None || self.speed != 1.0),
+                "--no-clock has neither --player nor --speed",
+            ),
+            (
+                player == PlayerKind::Ffplay && (self.speed != 1.0 || self.subs != "off"),
+                "--speed and --subs need --player mpv or builtin",
+            ),
+        ];
+        let conflict = conflicts.into_iter().find(|(applies, _)| *applies);
+        conflict.map_or(Ok(()), |(_, what)| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help-all`")))
+    }
+
     fn check_ranges(&self) -> Result<(), Failure> {
         let invalid = |what: String| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help`"));
-        if self.end.is_some_and(|end| end <= self.start) {
+        if self.end.is_some_and(|end| end <= self.start.unwrap_or_default()) {
             return invalid("--end is not after --start".to_owned());
         }
         for (name, value) in [("--low-water", self.low_water), ("--start-buffer", self.start_buffer)] {
@@ -275,6 +317,33 @@ fn concurrency(text: &str) -> Result<usize, String> {
     number.ok_or_else(|| format!("must be a number from 1 to {CONCURRENCY_MAX}"))
 }
 
+fn speed(text: &str) -> Result<f64, String> {
+    let speed = text.trim_end_matches('x').parse().ok().filter(|speed| SPEEDS.contains(speed));
+    speed.ok_or_else(|| format!("must be a number from {} to {}", SPEEDS.start(), SPEEDS.end()))
+}
+
+fn address(text: &str) -> Result<SocketAddr, String> {
+    text.replace("localhost", "127.0.0.1")
+        .parse()
+        .map_err(|_| format!("write it like {SERVE_ADDR}, or put --serve after the video"))
+}
+
+fn scheduler() -> impl TypedValueParser<Value = Scheduler> {
+    PossibleValuesParser::new(Scheduler::ALL.map(Scheduler::as_str))
+        .try_map(|name| Scheduler::ALL.into_iter().find(|known| known.as_str() == name).ok_or("unknown"))
+}
+
+fn cost(text: &str) -> Result<(String, f64), &'static str> {
+    let cost = text.split_once('=').and_then(|(name, price)| Some((name.to_owned(), price.parse().ok()?)));
+    cost.filter(|(_, price)| (0.0..f64::INFINITY).contains(price)).ok_or("write it like n3=0.09 or cloud=0.09")
+}
+
+fn netem(text: &str) -> Result<Scenario, &'static str> {
+    let (name, affected) = text.split_once(':').unwrap_or((text, "1"));
+    let affected = affected.parse().ok().filter(|affected| (1..=NODES).contains(affected)).ok_or("N is 1, 2 or 3")?;
+    Ok(Scenario::Profile(Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?, affected))
+}
+
 fn memory(text: &str) -> Result<u64, String> {
     let bytes = parse_bytes(text).map_err(|error| error.to_string())?;
     if bytes < MEMORY_BYTES_MIN { Err(format!("must be {} or more", human_bytes(MEMORY_BYTES_MIN))) } else { Ok(bytes) }
@@ -304,7 +373,10 @@ mod tests {
 
     #[test]
     fn defaults_are_those_of_the_core() {
-        assert_eq!(parse("vsplay x").expect("valid").settings, PlayerSettings::default());
+        assert_eq!(
+            parse("vsplay x").expect("valid").settings,
+            PlayerSettings { adapts_quality: true, ..PlayerSettings::default() }
+        );
     }
 
     #[test]
@@ -315,7 +387,9 @@ mod tests {
             ("vsplay x --target-buffer 5", ErrorCode::Invalid),
             ("vsplay x -O -", ErrorCode::Invalid),
             ("vsplay x --headless -O - --status-json -", ErrorCode::Invalid),
-            ("vsplay x --video sixel", ErrorCode::NotSupported),
+            ("vsplay x y -O file", ErrorCode::Invalid),
+            ("vsplay x --zone a --scheduler random", ErrorCode::Invalid),
+            ("vsplay x --player ffplay --speed 2", ErrorCode::Invalid),
         ] {
             assert_eq!(parse(line).expect_err(line).code, code, "{line}");
         }

@@ -3,42 +3,56 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
+    media::rendition::Rendition,
 };
 
-use crate::args::TrackSelection;
+use crate::options::TrackSelection;
 
-/// The tracks to play. The first one is what `--output FILE` writes.
-pub(crate) fn select_tracks(tracks: &[Track], selection: &TrackSelection) -> Result<Vec<Track>, Failure> {
-    let of = |kind: TrackKind| tracks.iter().filter(|track| track.kind == kind).collect::<Vec<_>>();
-    let mut selected = Vec::new();
-    if selection.video {
-        let video = of(TrackKind::Video);
-        match &selection.quality {
-            Some(name) => selected.push(find_track(&video, name, "video")?),
-            None => selected.extend(video.first().copied()),
+#[derive(Debug)]
+pub(crate) struct Tracks {
+    /// The first one is what `--output FILE` writes.
+    pub(crate) selected: Vec<Track>,
+    /// What may be played instead.
+    pub(crate) alternatives: Vec<Track>,
+}
+
+pub(crate) fn select_tracks(tracks: &[Track], selection: &TrackSelection) -> Result<Tracks, Failure> {
+    let video = if selection.video { selection.quality.as_deref() } else { Some("off") };
+    let subs = selection.subs.as_deref().or(Some("off"));
+    let (mut selected, mut alternatives) = (Vec::new(), Vec::new());
+    for (kind, name) in
+        [(TrackKind::Video, video), (TrackKind::Audio, selection.audio.as_deref()), (TrackKind::Subtitle, subs)]
+    {
+        let chosen = match name {
+            Some("off") => None,
+            Some(name) => Some(&tracks[find_track(tracks, kind, name)?]),
+            None => tracks.iter().find(|track| track.kind == kind),
+        };
+        selected.extend(chosen.cloned());
+        if !selection.is_fixed && (kind != TrackKind::Video || chosen.is_some()) {
+            // the AAC copy of a sound track is for browsers
+            let is_other = |track: &&Track| {
+                track.kind == kind
+                    && Some(*track) != chosen
+                    && !matches!(Rendition::from_name(&track.name), Some(Rendition::Aac { .. }))
+            };
+            alternatives.extend(tracks.iter().filter(is_other).cloned());
         }
-    }
-    let audio = of(TrackKind::Audio);
-    match selection.audio.as_deref() {
-        Some("off") => {}
-        Some(name) => selected.push(find_track(&audio, name, "audio")?),
-        None => selected.extend(audio.first().copied()),
-    }
-    if let Some(name) = &selection.subs {
-        selected.push(find_track(&of(TrackKind::Subtitle), name, "subtitle")?);
     }
     if selected.is_empty() {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to play").because("both video and audio are off"));
     }
-    Ok(selected.into_iter().cloned().collect())
+    Ok(Tracks { selected, alternatives })
 }
 
-/// The first track with this name or language.
-fn find_track<'a>(tracks: &[&'a Track], name: &str, kind: &str) -> Result<&'a Track, Failure> {
-    let matches = |track: &&&Track| track.name == name || track.language.as_deref() == Some(name);
-    if let Some(track) = tracks.iter().find(matches) {
-        return Ok(track);
+/// The index of the first track of a kind with this name or language.
+pub(crate) fn find_track(tracks: &[Track], kind: TrackKind, name: &str) -> Result<usize, Failure> {
+    let matches = |track: &Track| track.kind == kind && (track.name == name || track.language.as_deref() == Some(name));
+    if let Some(index) = tracks.iter().position(matches) {
+        return Ok(index);
     }
+    let tracks: Vec<_> = tracks.iter().filter(|track| track.kind == kind).collect();
+    let kind = kind.as_str();
     let mut failure = Failure::new(ErrorCode::NotFound, format!("no {kind} track `{name}`"));
     let line = |track: &&Track| match &track.language {
         Some(language) => format!("{}  {}  {language}", track.name, track.codec),
@@ -67,7 +81,7 @@ mod tests {
             track("a1-deu", TrackKind::Audio, Some("deu")),
             track("s0-deu", TrackKind::Subtitle, Some("deu")),
         ];
-        let selected = select_tracks(&tracks, selection).map_err(|failure| failure.code)?;
+        let selected = select_tracks(&tracks, selection).map_err(|failure| failure.code)?.selected;
         Ok(selected.into_iter().map(|track| track.name).collect())
     }
 
@@ -75,7 +89,13 @@ mod tests {
     fn selects_tracks_or_reports_missing_ones() {
         let selection = |quality: Option<&str>, video, audio: Option<&str>, subs: Option<&str>| {
             let text = |text: Option<&str>| text.map(str::to_owned);
-            names(&TrackSelection { quality: text(quality), video, audio: text(audio), subs: text(subs) })
+            names(&TrackSelection {
+                quality: text(quality),
+                video,
+                audio: text(audio),
+                subs: text(subs),
+                is_fixed: false,
+            })
         };
         let ok = |names: &[&str]| Ok(names.iter().map(|name| (*name).to_owned()).collect());
         assert_eq!(selection(None, true, None, None), ok(&["v0", "a0-eng"]));

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use vs_core::manifest::{ORIGINAL_TRACK, TrackKind};
-use vsd_core::{
-    testing::mp4,
-    upload::track_plan::{ConversionMode, TrackPlan},
+use vs_core::{
+    manifest::{ORIGINAL_TRACK, TrackKind},
+    media::sample_mp4,
 };
+use vsd_core::upload::track_plan::{ConversionMode, TrackPlan};
 
 use crate::random::Stream;
 
@@ -172,7 +172,7 @@ impl MediaFile {
             return filled(&mut rng, MEDIA_BYTES_MAX);
         }
         let is_sound = track == SOUND;
-        let mut bytes = mp4::init(0, if is_odd && is_sound { HIDDEN_MS } else { 0 });
+        let mut bytes = sample_mp4::init(0, if is_odd && is_sound { HIDDEN_MS } else { 0 });
         for half in 0..2 * u32::try_from(self.segments()).unwrap_or(1) {
             let most = if is_sound { MEDIA_BYTES_MAX / 10 } else { MEDIA_BYTES_MAX };
             let mut media = filled(&mut rng, most);
@@ -181,7 +181,7 @@ impl MediaFile {
             }
             let has_keyframes = !is_odd || (self.is_long() && half < LAST_KEYFRAME);
             let is_keyframe = is_sound || (half.is_multiple_of(2) && has_keyframes);
-            bytes.extend(mp4::fragment(half * 2 * FRAME_MS, FRAME_MS, is_keyframe, &media));
+            bytes.extend(sample_mp4::fragment(half * 2 * FRAME_MS, FRAME_MS, is_keyframe, &media));
         }
         bytes
     }

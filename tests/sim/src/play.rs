@@ -13,11 +13,11 @@ use futures::{
     channel::mpsc,
     future::{Either, select},
 };
-use vs_core::read::gather::{ChunkSource, FetchError};
 use vs_core::{
     hash::ChunkHash,
     id::{Epoch, NodeId, VideoId},
     manifest::{Part, Track, TrackKind},
+    read::gather::{ChunkSource, FetchError},
 };
 use vsplay_core::{
     event::{
@@ -84,8 +84,13 @@ impl Client {
         }
         self.world.oracle.count(|counts| counts.plays += 1);
         let placement = placement(&info);
-        let playing =
-            Playing { asset: info.head.asset, tracks: tracks.clone(), placement, connect: Duration::from_millis(5) };
+        let playing = Playing {
+            asset: info.head.asset,
+            tracks: tracks.clone(),
+            alternatives: Vec::new(),
+            placement,
+            connect: Duration::from_millis(5),
+        };
         let (events, mut received) = mpsc::unbounded();
         let mut playback = Playback {
             client: self.clone(),
@@ -242,7 +247,7 @@ impl Playback {
             Effect::Ping { node } => self.ping(node),
             Effect::ReloadPlacement => self.renew(),
             Effect::Log(note) => self.note(&note),
-            Effect::CountView | Effect::Finish(_) => {}
+            Effect::CountView | Effect::Switch { .. } | Effect::Finish(_) => {}
         }
     }
 

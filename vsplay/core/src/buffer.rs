@@ -32,6 +32,8 @@ pub struct FetchAttempts {
     pub is_lost: bool,
     /// Most bytes that any attempt received.
     pub best_bytes: u64,
+    /// Its node was too slow, so it is rebuilt. That is tried once.
+    pub is_bound_late: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,13 +67,28 @@ pub struct TrackBuffer {
     feed: Cursor,
     consumed: Cursor,
     is_positioned: bool,
+    /// Whether the track is played from now on. One that is not may still have chunks from before a switch.
+    pub(crate) is_selected: bool,
+    /// The segment and the time with which it took over from another rendition.
+    pub(crate) first_segment: u32,
+    pub(crate) from: Duration,
 }
 
 impl TrackBuffer {
     #[must_use]
-    pub fn new(timeline: TrackTimeline) -> Self {
+    pub fn new(timeline: TrackTimeline, is_selected: bool) -> Self {
         let start = Cursor::default();
-        Self { timeline, slots: BTreeMap::new(), requested: start, feed: start, consumed: start, is_positioned: false }
+        Self {
+            timeline,
+            slots: BTreeMap::new(),
+            requested: start,
+            feed: start,
+            consumed: start,
+            is_positioned: false,
+            is_selected,
+            first_segment: 0,
+            from: Duration::ZERO,
+        }
     }
 
     /// Finds the first segment for `position`, once the manifest parts up to there are loaded.
@@ -84,6 +101,21 @@ impl TrackBuffer {
             SegmentLookup::Segment(no) => no,
             SegmentLookup::Past => self.timeline.track().segments,
         };
+        self.open_at(segment, Duration::ZERO);
+    }
+
+    /// Plays nothing from this segment on.
+    pub(crate) fn close_at(&mut self, segment: u32) {
+        self.timeline.stop_segment = self.timeline.stop_segment.min(segment);
+        for cursor in [&mut self.requested, &mut self.feed, &mut self.consumed] {
+            *cursor = Cursor { segment, chunk: 0 }.min(*cursor);
+        }
+        self.is_positioned = true;
+    }
+
+    /// Plays from this segment to the end. Before `from` another track is shown.
+    pub(crate) fn open_at(&mut self, segment: u32, from: Duration) {
+        (self.first_segment, self.from, self.timeline.stop_segment) = (segment, from, self.timeline.track().segments);
         let start = Cursor { segment, chunk: 0 };
         (self.requested, self.feed, self.consumed, self.is_positioned) = (start, start, start, true);
     }
@@ -91,6 +123,7 @@ impl TrackBuffer {
     /// Forgets the position; [`Self::set_position`] finds the new one.
     pub fn clear_position(&mut self) {
         self.is_positioned = false;
+        self.timeline.stop_segment = self.timeline.track().segments;
     }
 
     #[must_use]
@@ -120,7 +153,7 @@ impl TrackBuffer {
         self.timeline.chunk(at).map_or(0, |(chunk, _)| chunk.bytes.into())
     }
 
-    fn time_of(&self, at: Cursor) -> Duration {
+    pub(crate) fn time_of(&self, at: Cursor) -> Duration {
         match () {
             () if !self.is_positioned => Duration::ZERO,
             () if self.timeline.is_past_end(at) => Duration::MAX,
@@ -128,7 +161,8 @@ impl TrackBuffer {
             () => self
                 .timeline
                 .start_time(at)
-                .unwrap_or_else(|| self.timeline.finite_segment_end(at.segment.saturating_sub(1))),
+                .unwrap_or_else(|| self.timeline.finite_segment_end(at.segment.saturating_sub(1)))
+                .max(self.from),
         }
     }
 

@@ -31,6 +31,7 @@ pub struct Bounds {
 pub struct PlayClock {
     phase: Phase,
     paused: bool,
+    pub(crate) speed: f64,
     position: Duration,
     last: Duration,
     started: bool,
@@ -64,6 +65,7 @@ impl PlayClock {
         Self {
             phase: Phase::Starting,
             paused: false,
+            speed: 1.0,
             position,
             last: Duration::ZERO,
             started: false,
@@ -111,6 +113,7 @@ impl PlayClock {
     }
 
     fn play(&mut self, elapsed: Duration, bounds: Bounds) -> bool {
+        let elapsed = elapsed.mul_f64(self.speed);
         let limit = bounds.buffered_to.min(bounds.end).max(self.position);
         let played = elapsed.min(limit - self.position);
         let buffer_before = bounds.buffered_to.min(bounds.end).saturating_sub(self.position);
@@ -124,7 +127,7 @@ impl PlayClock {
             self.phase = Phase::Rebuffering;
             self.stats.rebuffer_count += 1;
             self.stalled = Duration::ZERO;
-            self.stall(elapsed - played);
+            self.stall((elapsed - played).div_f64(self.speed));
         }
         empty
     }
@@ -146,6 +149,15 @@ impl PlayClock {
         if position > self.position {
             self.stats.played += position - self.position;
             self.position = position;
+        }
+    }
+
+    /// Corrects the position to what was heard.
+    pub fn follow(&mut self, heard: Duration, bounds: Bounds) {
+        if self.phase == Phase::Playing && !self.paused {
+            let heard = heard.min(bounds.buffered_to.min(bounds.end).max(self.position));
+            self.stats.played = (self.stats.played + heard).saturating_sub(self.position);
+            self.position = heard;
         }
     }
 

@@ -6,7 +6,7 @@ use vs_core::{
     group::ChunkGroup,
     hash::ChunkHash,
     id::{AssetId, NodeId},
-    manifest::{Part, Track},
+    manifest::{Part, Track, TrackKind},
     unit::{format_hms, human_duration},
 };
 
@@ -17,6 +17,8 @@ use crate::{placement::Placement, timeline::Cursor};
 pub struct MediaSource {
     pub asset: AssetId,
     pub tracks: Vec<Track>,
+    /// Tracks that may be played instead. Their indexes follow those of `tracks`.
+    pub alternatives: Vec<Track>,
     pub placement: Placement,
     /// How long connecting to the cluster took: the first estimate of every node's latency.
     pub connect: Duration,
@@ -25,7 +27,7 @@ pub struct MediaSource {
 /// Position of a chunk in the video. They sort in play order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ChunkIndex {
-    /// Index among the tracks played.
+    /// Index among the tracks of the [`MediaSource`].
     pub track: usize,
     pub segment: u32,
     pub chunk: u32,
@@ -150,6 +152,18 @@ pub enum Event {
     Pause,
     Resume,
     Seek(Duration),
+    /// The position that the loudspeaker or an external player is at.
+    Heard(Duration),
+    Speed(f64),
+    /// Play this track of a kind, or none. For video, none lets the player choose.
+    Select(TrackKind, Option<usize>),
+    /// The height of the picture on the screen, in pixels: no larger rendition than needed is chosen.
+    ScreenLines(u32),
+    Exclude(NodeId, bool),
+    /// Lowers the limit of bytes that are held.
+    LimitBytes(u64),
+    /// Only fetch the start buffer, until [`Event::Resume`].
+    Prefetch,
     Quit,
 }
 
@@ -185,6 +199,12 @@ pub enum Effect {
     Restart {
         generation: Generation,
         position: Duration,
+        tracks: Vec<usize>,
+    },
+    /// From this time on the picture comes from this track, whose next chunk is the first of a segment.
+    Switch {
+        track: usize,
+        from: Duration,
     },
     /// Feed the track's next chunk to its outputs. The caller holds its verified bytes.
     Feed {
@@ -234,6 +254,8 @@ pub enum LogMessage {
     Seek { to: Duration },
     Failover { track: String, segment: u32, chunk: u32, node: NodeId, why: FetchFailure },
     Excluded { node: NodeId },
+    Hedge { slow: NodeId, other: Option<NodeId> },
+    Switch { track: String, from: Duration },
     PartRetry { track: String, no: u32 },
 }
 
@@ -248,6 +270,11 @@ impl fmt::Display for LogMessage {
                 write!(f, "{track} segment {segment} chunk {chunk}: {node} {why}, retrying")
             }
             Self::Excluded { node } => write!(f, "{node} failed repeatedly and is avoided for a while"),
+            Self::Hedge { slow, other: Some(other) } => write!(f, "{slow} is too slow for a chunk, asking {other} too"),
+            Self::Hedge { slow, other: None } => {
+                write!(f, "{slow} is too slow for a chunk, rebuilding it from its stripe")
+            }
+            Self::Switch { track, from } => write!(f, "quality {track} from {}", format_hms(*from)),
             Self::PartRetry { track, no } => write!(f, "part {no} of {track} failed to load, retrying"),
         }
     }

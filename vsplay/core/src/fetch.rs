@@ -39,9 +39,10 @@ impl Player {
         }
     }
 
-    pub(crate) fn fetch_completed(&mut self, now: Duration, id: FetchId) {
+    pub(crate) fn fetch_completed(&mut self, now: Duration, id: FetchId, effects: &mut Vec<Effect>) {
         let Some(total) = self.fetches.get(&id).map(|fetch| fetch.total_bytes) else { return };
         self.fetch_progressed(now, id, total);
+        self.cancel_all(|fetch| fetch.rival == Some(id), effects);
         let Some(fetch) = self.fetches.remove(&id) else { return };
         let took = now.saturating_sub(fetch.began);
         let sent = self.nodes.get(fetch.node).map_or(0, |node| node.received_bytes - fetch.node_bytes_before);
@@ -73,7 +74,7 @@ impl Player {
     pub(crate) fn fetch_failed(&mut self, now: Duration, id: FetchId, why: FetchFailure, effects: &mut Vec<Effect>) {
         let Some(fetch) = self.fetches.remove(&id) else { return };
         self.counters.bytes_wasted += fetch.received_bytes;
-        if self.nodes.fetch_failed(fetch.node, now, why == FetchFailure::Corrupt) {
+        if self.nodes.fetch_failed(fetch.node, now, why) {
             effects.push(Effect::Log(LogMessage::Excluded { node: fetch.node }));
         }
         if let Some((stripe, request)) = fetch.for_stripe {
@@ -83,6 +84,12 @@ impl Player {
                 FetchFailure::Unavailable | FetchFailure::TimedOut => MemberResponse::Failed,
             };
             return self.handle_stripe_response(stripe, request, response);
+        }
+        if self.leave_race(&fetch) {
+            if let Some(BufferSlot::Fetching(_, attempts)) = self.slot_mut(fetch.at) {
+                attempts.tried_nodes.push(fetch.node);
+            }
+            return;
         }
         let plan = self.read_plan(fetch.at).map(|plan| plan.nodes).unwrap_or_default();
         if let Some(slot) = self.slot_mut(fetch.at)
@@ -118,6 +125,7 @@ impl Player {
         effects.push(Effect::CancelFetch { fetch: id });
         if let Some(fetch) = self.fetches.remove(&id) {
             self.nodes.fetch_cancelled(fetch.node);
+            self.leave_race(&fetch);
             self.counters.bytes_wasted += fetch.received_bytes;
             if let Some((stripe, request)) = fetch.for_stripe {
                 self.handle_stripe_response(stripe, request, MemberResponse::Failed);

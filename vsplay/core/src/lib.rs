@@ -1,7 +1,7 @@
 //! The player as a pure state machine: [`Player::step`](player::Player::step) takes the time and one event, and returns
 //! the effects that the caller carries out.
 //!
-//! There is no clock, network or thread here, and no media data: the caller keeps the bytes of each chunk. So every
+//! There is no clock, network or thread here, and the caller keeps the bytes of each chunk. So every
 //! rule is tested in simulated time.
 //!
 //! Invariants:
@@ -12,18 +12,26 @@
 
 pub mod buffer;
 pub mod clock;
+mod estimate;
 pub mod event;
 mod fetch;
+mod hedge;
+pub mod lab;
 pub mod node;
 mod parts;
+pub mod picker;
+pub mod picture;
 pub mod placement;
 pub mod player;
+mod quality;
+mod random;
 pub mod report;
 mod scheduler;
 pub mod settings;
 pub mod snapshot;
 mod state;
 mod stripe;
+pub mod subtitles;
 pub mod throughput;
 pub mod timeline;
 mod verdict;

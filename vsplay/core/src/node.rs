@@ -3,11 +3,21 @@
 //! A bandwidth sample counts all bytes that the node sent during a transfer, also for others. So it measures the node,
 //! and the effective score divides by the fetches in flight once.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
 
 use vs_core::{id::NodeId, read::ReadPlan, score::NodeScore};
 
-use crate::settings::{EXCLUSION_TIME, FAILURES_MAX};
+use crate::{
+    event::FetchFailure,
+    settings::{EXCLUSION_TIME, RECENT_REQUESTS, SILENCE_MAX},
+    throughput::Throughput,
+};
+
+/// The throughput of a node that was idle for this long is measured anew.
+const MEASUREMENT_AGE_MAX: Duration = Duration::from_secs(30);
 
 /// Measurements of one node.
 #[derive(Clone, Debug)]
@@ -19,7 +29,15 @@ pub struct NodeStats {
     /// All chunk bytes it sent.
     pub received_bytes: u64,
     pub bad_copies: u64,
-    failures_in_row: u32,
+    pub(crate) throughput: Throughput,
+    last_busy: Duration,
+    /// Which of the latest fetches and lost pings were failures.
+    outcomes: VecDeque<bool>,
+    /// Its latest failure was an answer, so a ping proves nothing.
+    answers_wrongly: bool,
+    /// When the oldest ping without an answer was sent.
+    silent_since: Option<Duration>,
+    pub(crate) is_excluded_by_user: bool,
     excluded_until: Option<Duration>,
     next_ping: Duration,
     ping_open: bool,
@@ -28,7 +46,18 @@ pub struct NodeStats {
 impl NodeStats {
     #[must_use]
     pub fn is_excluded(&self, now: Duration) -> bool {
-        self.excluded_until.is_some_and(|until| now < until)
+        self.is_excluded_by_user
+            || self.silent_since.is_some_and(|since| now >= since + SILENCE_MAX)
+            || self.excluded_until.is_some_and(|until| now < until)
+    }
+
+    pub(crate) fn is_measurement_old(&self, now: Duration) -> bool {
+        self.in_flight == 0 && now > self.last_busy + MEASUREMENT_AGE_MAX
+    }
+
+    fn record_outcome(&mut self, has_failed: bool) {
+        self.outcomes.push_front(has_failed);
+        self.outcomes.truncate(RECENT_REQUESTS);
     }
 }
 
@@ -47,7 +76,12 @@ impl NodeTable {
                 chunks: 0,
                 received_bytes: 0,
                 bad_copies: 0,
-                failures_in_row: 0,
+                throughput: Throughput::default(),
+                last_busy: Duration::ZERO,
+                outcomes: VecDeque::new(),
+                answers_wrongly: false,
+                silent_since: None,
+                is_excluded_by_user: false,
                 excluded_until: None,
                 next_ping: Duration::ZERO,
                 ping_open: false,
@@ -64,24 +98,25 @@ impl NodeTable {
         self.0.get(&id)
     }
 
-    /// The best node to fetch from: of those that should hold the chunk, the one with the best effective score; then
-    /// the others in the order of the plan; excluded nodes last. `skip` tells which were tried already.
+    /// The node to ask when none is left that should hold the chunk: in the order of the plan, excluded nodes last.
     #[must_use]
-    pub fn choose(&self, now: Duration, plan: &ReadPlan, skip: impl Fn(NodeId) -> bool) -> Option<NodeId> {
-        let open = |id: &&NodeId| !skip(**id) && self.0.contains_key(id);
-        let next = || plan.nodes[plan.likely_count..].iter().filter(open).find(|id| self.is_usable(now, **id));
-        let best = self.choose_likely(now, plan, &skip);
-        best.or_else(|| next().or_else(|| plan.nodes.iter().find(open)).copied())
+    pub fn last_resort(&self, now: Duration, plan: &ReadPlan, tried: &[NodeId]) -> Option<NodeId> {
+        let open = plan.nodes.iter().filter(|id| !tried.contains(id) && self.0.contains_key(id));
+        open.copied().min_by_key(|id| !self.is_usable(now, *id))
     }
 
-    /// Of the nodes that should hold the chunk and are not excluded, the one with the best effective score.
-    #[must_use]
-    pub fn choose_likely(&self, now: Duration, plan: &ReadPlan, skip: impl Fn(NodeId) -> bool) -> Option<NodeId> {
-        let open = |id: &&NodeId| !skip(**id) && self.is_usable(now, **id);
-        let effective = |id: &NodeId| self.0.get(id).map_or(0.0, |node| node.score.score_under_load(node.in_flight));
-        let likely = plan.nodes[..plan.likely_count].iter();
-        // `max_by` returns the last of equals, but the first of the plan must win.
-        likely.rev().filter(open).max_by(|a, b| effective(a).total_cmp(&effective(b))).copied()
+    /// Time passes.
+    pub fn advance(&mut self, now: Duration) {
+        for node in self.0.values_mut() {
+            node.throughput.advance(now, node.in_flight > 0);
+            if node.in_flight > 0 {
+                node.last_busy = now;
+            }
+        }
+    }
+
+    pub fn exclude_by_user(&mut self, id: NodeId, is_excluded: bool) {
+        self.update(id, |node| node.is_excluded_by_user = is_excluded);
     }
 
     fn is_usable(&self, now: Duration, id: NodeId) -> bool {
@@ -93,12 +128,21 @@ impl NodeTable {
         self.0.iter().filter(move |(_, node)| node.is_excluded(now)).map(|(id, _)| *id)
     }
 
-    pub fn fetch_started(&mut self, id: NodeId) {
-        self.update(id, |node| node.in_flight += 1);
+    pub fn fetch_started(&mut self, id: NodeId, now: Duration) {
+        self.update(id, |node| {
+            if node.is_measurement_old(now) {
+                node.throughput.forget_recent();
+            }
+            node.throughput.advance(now, node.in_flight > 0);
+            node.in_flight += 1;
+        });
     }
 
     pub fn received(&mut self, id: NodeId, bytes: u64) {
-        self.update(id, |node| node.received_bytes += bytes);
+        self.update(id, |node| {
+            node.received_bytes += bytes;
+            node.throughput.received(bytes);
+        });
     }
 
     pub fn first_byte(&mut self, id: NodeId, latency: Duration) {
@@ -110,7 +154,8 @@ impl NodeTable {
         self.update(id, |node| {
             node.in_flight = node.in_flight.saturating_sub(1);
             node.chunks += 1;
-            node.failures_in_row = 0;
+            node.record_outcome(false);
+            node.silent_since = None;
             node.excluded_until = None;
             node.score.record_transfer(sent_bytes, elapsed.as_secs_f64() * 1e3);
         });
@@ -122,10 +167,11 @@ impl NodeTable {
     }
 
     /// A fetch failed. True when the node is excluded from now on.
-    pub fn fetch_failed(&mut self, id: NodeId, now: Duration, bad_copy: bool) -> bool {
+    pub fn fetch_failed(&mut self, id: NodeId, now: Duration, why: FetchFailure) -> bool {
         self.update(id, |node| {
             node.in_flight = node.in_flight.saturating_sub(1);
-            node.bad_copies += u64::from(bad_copy);
+            node.bad_copies += u64::from(why == FetchFailure::Corrupt);
+            node.answers_wrongly = matches!(why, FetchFailure::Corrupt | FetchFailure::Absent);
         });
         self.record_failure(id, now)
     }
@@ -134,8 +180,8 @@ impl NodeTable {
         let Some(node) = self.0.get_mut(&id) else { return false };
         let was_excluded = node.is_excluded(now);
         node.score.record_failure();
-        node.failures_in_row += 1;
-        if node.failures_in_row >= FAILURES_MAX {
+        node.record_outcome(true);
+        if node.outcomes.iter().filter(|has_failed| **has_failed).count() * 2 >= RECENT_REQUESTS {
             node.excluded_until = Some(now + EXCLUSION_TIME);
         }
         node.is_excluded(now) && !was_excluded
@@ -148,6 +194,7 @@ impl NodeTable {
         for id in &ids {
             self.update(*id, |node| {
                 node.ping_open = true;
+                node.silent_since.get_or_insert(now);
                 node.next_ping = now + interval;
             });
         }
@@ -157,13 +204,15 @@ impl NodeTable {
     pub fn pong(&mut self, id: NodeId, latency: Duration) {
         self.update(id, |node| {
             node.ping_open = false;
+            node.silent_since = None;
+            node.excluded_until.take_if(|_| !node.answers_wrongly);
             node.score.record_latency(latency.as_secs_f64() * 1e3);
         });
     }
 
     /// True when the node is excluded from now on.
     pub fn ping_failed(&mut self, id: NodeId, now: Duration) -> bool {
-        self.update(id, |node| node.ping_open = false);
+        self.update(id, |node| (node.ping_open, node.answers_wrongly) = (false, false));
         self.record_failure(id, now)
     }
 
@@ -188,24 +237,30 @@ mod tests {
     }
 
     #[test]
-    fn load_is_balanced_and_plan_order_breaks_ties() {
-        let (mut nodes, plan) = nodes();
-        assert_eq!(nodes.choose(NOW, &plan, |_| false), Some(NodeId(1)));
-        nodes.fetch_started(NodeId(1));
-        assert_eq!(nodes.choose(NOW, &plan, |_| false), Some(NodeId(2)));
-        nodes.fetch_started(NodeId(2));
-        assert_eq!(nodes.choose(NOW, &plan, |_| false), Some(NodeId(1)), "the third should not hold the chunk");
+    fn a_node_with_half_its_requests_failed_is_last_until_it_answers() {
+        let id = NodeId(1);
+        for (why, is_back_after_ping) in [(FetchFailure::TimedOut, true), (FetchFailure::Corrupt, false)] {
+            let (mut nodes, plan) = nodes();
+            let excluded = [(); 3].map(|()| {
+                nodes.fetch_completed(id, 1, NOW);
+                nodes.fetch_failed(id, NOW, why)
+            });
+            assert_eq!(excluded, [false, false, true]);
+            assert_eq!(nodes.last_resort(NOW, &plan, &[NodeId(2)]), Some(NodeId(3)));
+            assert_eq!(nodes.last_resort(NOW, &plan, &[NodeId(2), NodeId(3)]), Some(id));
+            nodes.pong(id, NOW);
+            assert_eq!(nodes.is_usable(NOW, id), is_back_after_ping);
+            assert!(nodes.is_usable(NOW + EXCLUSION_TIME, id));
+        }
     }
 
     #[test]
-    fn failing_node_is_tried_last_until_exclusion_ends() {
-        let (mut nodes, plan) = nodes();
-        let excluded: Vec<_> = (0..4).map(|_| nodes.fetch_failed(NodeId(1), NOW, false)).collect();
-        assert_eq!(excluded, [false, false, true, false]);
-        assert_eq!(nodes.choose(NOW, &plan, |_| false), Some(NodeId(2)));
-        assert_eq!(nodes.choose(NOW, &plan, |id| id == NodeId(2)), Some(NodeId(3)));
-        assert_eq!(nodes.choose(NOW, &plan, |id| id != NodeId(1)), Some(NodeId(1)));
-        assert!(!nodes.get(NodeId(1)).expect("known").is_excluded(NOW + EXCLUSION_TIME));
+    fn a_silent_node_is_excluded_until_it_answers() {
+        let (mut nodes, _) = nodes();
+        nodes.due_pings(NOW, NOW);
+        assert_eq!(nodes.excluded(SILENCE_MAX).count(), 0);
+        nodes.pong(NodeId(2), NOW);
+        assert_eq!(nodes.excluded(NOW + SILENCE_MAX).collect::<Vec<_>>(), [NodeId(1), NodeId(3)]);
     }
 
     #[test]

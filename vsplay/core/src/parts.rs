@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use vs_core::manifest::Part;
+use vs_core::manifest::{Part, TrackKind};
 
 use crate::{
     buffer::TrackBuffer,
@@ -21,8 +21,14 @@ impl Player {
         let missing = |(track, buffer): (usize, &TrackBuffer)| {
             buffer.timeline.parts_to_fetch().map(move |no| (track, no)).collect::<Vec<_>>()
         };
-        let mut due: Vec<_> = self.tracks.iter().enumerate().flat_map(missing).filter(is_due).collect();
-        due.sort_by_key(|(track, no)| (*no, *track));
+        // other renditions wait, so that they do not delay the start
+        let has_data = self.counters.bytes_fetched > 0 && self.settings.adapts_quality;
+        let is_needed = |(_, buffer): &(usize, &TrackBuffer)| {
+            buffer.is_selected || (has_data && buffer.timeline.track().kind == TrackKind::Video)
+        };
+        let mut due: Vec<_> =
+            self.tracks.iter().enumerate().filter(is_needed).flat_map(missing).filter(is_due).collect();
+        due.sort_by_key(|(track, no)| (!self.tracks[*track].is_selected, *no, *track));
         for (track, no) in due.into_iter().take(PARTS_IN_FLIGHT_MAX.saturating_sub(queue.in_flight.len())) {
             self.parts.in_flight.insert((track, no));
             effects.push(Effect::FetchPart { track, no });

@@ -24,6 +24,15 @@ pub struct Placement {
 }
 
 impl Placement {
+    pub(crate) fn zone(&self, id: NodeId) -> &str {
+        self.layouts
+            .iter()
+            .rev()
+            .flat_map(|layout| &layout.nodes)
+            .find(|node| node.id == id)
+            .map_or("", |node| &node.zone)
+    }
+
     /// The group of a chunk and its member number there. `nth` is its position among the chunks of the part.
     #[must_use]
     pub fn group(&self, part: &Part, nth: usize, chunk: &ChunkRef) -> (ChunkGroup, usize) {

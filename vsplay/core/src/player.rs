@@ -6,11 +6,14 @@
 
 use std::time::Duration;
 
+use vs_core::manifest::TrackKind;
+
 use crate::{
     buffer::{BufferSlot, TrackBuffer},
     clock::Phase,
     event::{BufferKey, ChunkIndex, Effect, EndReason, Event, Generation, LogMessage},
     placement::Placement,
+    settings::SPEEDS,
     timeline::Cursor,
 };
 
@@ -23,15 +26,16 @@ impl Player {
             return;
         }
         self.throughput.advance(now, !self.fetches.is_empty());
+        self.nodes.advance(now);
         if self.settings.real_time && self.clock.advance(now, self.bounds()) {
             self.last_progress = now;
             effects.push(Effect::Log(LogMessage::Rebuffering { at: self.position() }));
         }
-        if !self.has_begun {
-            self.has_begun = true;
+
+        self.apply(now, event, effects);
+        if self.generation == 0 {
             self.restart(effects);
         }
-        self.apply(now, event, effects);
         if self.phase() != Phase::Ended {
             self.update(now, effects);
         }
@@ -45,7 +49,7 @@ impl Player {
                 self.part_failed(now, track, no, is_permanent, effects);
             }
             Event::ChunkProgress { fetch, bytes } => self.fetch_progressed(now, fetch, bytes),
-            Event::ChunkDone { fetch } => self.fetch_completed(now, fetch),
+            Event::ChunkDone { fetch } => self.fetch_completed(now, fetch, effects),
             Event::ChunkFailed { fetch, why } => self.fetch_failed(now, fetch, why, effects),
             Event::Rebuilt { fetch } => self.rebuilt(now, fetch),
             Event::RebuildFailed { fetch } => self.rebuild_failed(fetch),
@@ -61,9 +65,28 @@ impl Player {
             Event::Pause => self.clock.pause(true),
             Event::Resume => {
                 self.clock.pause(false);
+                self.is_prefetching = false;
                 self.last_progress = now;
             }
-            Event::Seek(to) => self.seek(now, to, effects),
+            Event::Seek(to) => {
+                self.seek(now, to, effects);
+                effects.push(Effect::Log(LogMessage::Seek { to: self.position() }));
+            }
+            Event::Heard(position) => self.clock.follow(position, self.bounds()),
+            Event::Speed(speed) => self.clock.speed = speed.clamp(*SPEEDS.start(), *SPEEDS.end()),
+            Event::Select(TrackKind::Video, None) => self.settings.adapts_quality = true,
+            Event::Select(kind, track) => {
+                self.settings.adapts_quality &= kind != TrackKind::Video;
+                self.select(kind, track);
+                self.seek(now, self.position(), effects);
+            }
+            Event::ScreenLines(lines) => self.screen_lines = lines,
+            Event::Exclude(node, is_excluded) => self.nodes.exclude_by_user(node, is_excluded),
+            Event::LimitBytes(bytes) => self.settings.memory_bytes_max = bytes,
+            Event::Prefetch => {
+                self.is_prefetching = true;
+                self.clock.pause(true);
+            }
             Event::Quit => self.finish(EndReason::Quit, effects),
         }
     }
@@ -80,9 +103,13 @@ impl Player {
     fn update(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         self.fetch_parts(now, effects);
         self.set_positions(effects);
-        self.feed(effects);
+        if !self.is_prefetching {
+            self.feed(effects);
+        }
         self.release(effects);
         self.cancel_stalled_fetches(now, effects);
+        self.abandon_late_segment(effects);
+        self.hedge(now, effects);
         self.advance_stripe_reads(now, effects);
         self.schedule(now, effects);
         if self.is_memory_full {
@@ -92,6 +119,9 @@ impl Player {
         for node in self.nodes.due_pings(now, self.settings.ping_interval) {
             effects.push(Effect::Ping { node });
         }
+        if self.is_prefetching {
+            return;
+        }
         if self.counters.first_chunk.is_some() && !std::mem::replace(&mut self.is_view_counted, true) {
             effects.push(Effect::CountView);
         }
@@ -99,16 +129,26 @@ impl Player {
     }
 
     fn restart(&mut self, effects: &mut Vec<Effect>) {
+        self.choose_first_quality();
         self.generation += 1;
-        self.tracks.iter_mut().for_each(TrackBuffer::clear_position);
-        effects.push(Effect::Restart { generation: self.generation, position: self.position() });
+        for track in 0..self.tracks.len() {
+            if self.tracks[track].is_selected {
+                self.tracks[track].clear_position();
+            } else {
+                self.close_track(track, 0, effects);
+            }
+        }
+        effects.push(Effect::Restart {
+            generation: self.generation,
+            position: self.position(),
+            tracks: self.selected().collect(),
+        });
     }
 
     fn seek(&mut self, now: Duration, to: Duration, effects: &mut Vec<Effect>) {
-        let to = to.clamp(self.settings.start, self.end().max(self.settings.start));
-        self.clock.seek(to);
+        self.clock.seek(to.min(self.end()));
         self.last_progress = now;
-        effects.push(Effect::Log(LogMessage::Seek { to }));
+
         self.restart(effects);
     }
 
@@ -132,14 +172,23 @@ impl Player {
         }
     }
 
+    /// Plays nothing of a track from this segment on.
+    pub(crate) fn close_track(&mut self, track: usize, segment: u32, effects: &mut Vec<Effect>) {
+        let buffer = &mut self.tracks[track];
+        buffer.close_at(segment);
+        let dropped: Vec<_> = buffer.slots.keys().copied().filter(|at| at.segment >= segment).collect();
+        dropped.into_iter().for_each(|at| self.drop_chunk(track, at, effects));
+    }
+
     fn drop_chunk(&mut self, track: usize, at: Cursor, effects: &mut Vec<Effect>) {
         let buffer = &mut self.tracks[track];
         let bytes = buffer.chunk_bytes(at);
         let piece = BufferKey::Media(ChunkIndex::new(track, at));
         match buffer.slots.remove(&at) {
             Some(BufferSlot::Buffered(_)) => effects.push(Effect::Release { piece }),
-            Some(BufferSlot::Fetching(fetch, _)) => self.cancel(fetch, effects),
-            Some(BufferSlot::Rebuilding(_)) => self.cancel_all(|fetch| fetch.piece == piece, effects),
+            Some(BufferSlot::Fetching(..) | BufferSlot::Rebuilding(_)) => {
+                self.cancel_all(|fetch| fetch.piece == piece, effects)
+            }
             Some(BufferSlot::Pending(_)) => {}
             None => return,
         }

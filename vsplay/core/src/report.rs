@@ -6,9 +6,6 @@ use serde::Serialize;
 
 use crate::{player::Player, snapshot::NodeView};
 
-/// How nodes are chosen in this release.
-pub const SCHEDULER: &str = "score";
-
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Report {
     /// From process start to the first verified chunk; null if there was none.
@@ -91,9 +88,9 @@ impl Player {
             throughput_mbps: rounded(self.throughput.mean_mbps()),
             chunks_verified: self.counters.chunks_verified,
             failovers: self.counters.failovers,
-            hedges: 0,
-            switches: 0,
-            scheduler: SCHEDULER,
+            hedges: self.counters.hedges,
+            switches: self.counters.switches,
+            scheduler: self.settings.scheduler.as_str(),
             nodes: self.node_views(now).into_iter().map(NodeReport::from).collect(),
             tracks,
         }

@@ -1,7 +1,7 @@
 //! Which chunk to fetch next, and from which node.
 //!
-//! The chunk that is due first on any track is fetched first, so that tracks stay in step. It comes from the node with
-//! the best effective score that should hold it and was not tried in this round. After a round in which every node
+//! The chunk that is due first on any track is fetched first, so that tracks stay in step. It comes from the node that
+//! `picker` prefers of those that should hold it and were not tried in this round. After a round in which every node
 //! failed, all are tried again after a wait: a node may be back, or a corrupt copy repaired.
 
 use std::time::Duration;
@@ -17,6 +17,7 @@ use vs_core::{
 use crate::{
     buffer::{BufferSlot, FetchAttempts},
     event::{BufferKey, ChunkIndex, Effect, FetchFailure, FetchId, StripeIndex},
+    hedge::fastest,
     player::Player,
     settings::{
         RETRY_BACKOFF, RETRY_BACKOFF_MAX, STALL_TIMEOUT, STALL_TIMEOUT_LAST_NODE, STALL_TIMEOUT_LOW_BUFFER,
@@ -45,10 +46,10 @@ pub(crate) struct FetchRequest {
 }
 
 /// A chunk as a member of its group.
-struct GroupMember {
-    group: ChunkGroup,
-    member: usize,
-    stripe: Option<StripeIndex>,
+pub(crate) struct GroupMember {
+    pub(crate) group: ChunkGroup,
+    pub(crate) member: usize,
+    pub(crate) stripe: Option<StripeIndex>,
 }
 
 impl FetchAttempts {
@@ -96,6 +97,7 @@ impl Player {
                     self.send_next_request(now, stripe, effects);
                     true
                 }
+                (_, Some(DueChunk { is_new: true, at, .. })) if self.adapt_quality(at, effects) => true,
                 (_, Some(DueChunk { is_new: true, bytes, .. })) if !self.fits_in_memory(bytes) => {
                     self.is_memory_full = true;
                     false
@@ -133,15 +135,18 @@ impl Player {
     fn fetch_from_best_node(&mut self, now: Duration, at: ChunkIndex, is_new: bool, effects: &mut Vec<Effect>) -> bool {
         let Some(GroupMember { group, member, stripe }) = self.group(at) else { return false };
         let Some(plan) = self.read_plan(at) else { return false };
-        let attempts = self.attempts(at);
-        let skip = |id| attempts.tried_nodes.contains(&id);
-        let node = match stripe {
-            None => self.nodes.choose(now, &plan, skip),
-            Some(_) => self.nodes.choose_likely(now, &plan, skip),
-        };
+        let mut attempts = self.attempts(at);
+        let candidates = self.candidates(now, &plan, group.members[member].bytes.into(), &attempts.tried_nodes);
+        let slack_s = self.slack_s(at);
+        let mut node = self.picker.pick(&candidates, slack_s);
+        if stripe.is_none() {
+            node = node.or_else(|| self.nodes.last_resort(now, &plan, &attempts.tried_nodes));
+        } else if let Some(bound) = fastest(candidates).and_then(|own| self.bind_late(now, at, own.completion_s, 0)) {
+            (node, attempts) = (None, bound);
+        }
         match (node, stripe) {
             (Some(node), _) => self.fetch_from_node(now, at, node, is_new, effects),
-            (None, Some(stripe)) => self.start_stripe_read(now, at, (stripe, group, member), is_new, effects),
+            (None, Some(stripe)) => self.start_stripe_read(now, at, (stripe, group, member), attempts, is_new, effects),
             (None, None) => return false,
         }
         true
@@ -183,26 +188,27 @@ impl Player {
             node,
             total_bytes: chunk.bytes.into(),
             received_bytes: 0,
+            rival: None,
             began: now,
             last_progress: now,
             node_bytes_before: self.nodes.get(node).map_or(0, |node| node.received_bytes),
         };
         self.fetches.insert(fetch, started);
-        self.nodes.fetch_started(node);
+        self.nodes.fetch_started(node, now);
         effects.push(Effect::FetchChunk { fetch, at, piece, hash: chunk.hash, node });
         fetch
     }
 
-    fn attempts(&self, at: ChunkIndex) -> FetchAttempts {
-        match self.tracks[at.track].slots.get(&at.cursor()) {
-            Some(BufferSlot::Pending(attempts) | BufferSlot::Rebuilding(attempts)) => attempts.clone(),
-            _ => FetchAttempts::default(),
-        }
+    pub(crate) fn attempts(&self, at: ChunkIndex) -> FetchAttempts {
+        self.tracks[at.track].slots.get(&at.cursor()).and_then(BufferSlot::attempts).cloned().unwrap_or_default()
     }
 
     /// Whether a fetch has received nothing for too long: sooner when another node is left, and sooner still when the
     /// buffer is low.
     pub(crate) fn is_stalled(&self, now: Duration, fetch: &Fetch, is_low: bool) -> bool {
+        if now.saturating_sub(fetch.last_progress) < STALL_TIMEOUT_LOW_BUFFER {
+            return false;
+        }
         let tried_nodes = match self.tracks[fetch.at.track].slots.get(&fetch.at.cursor()) {
             Some(BufferSlot::Fetching(_, attempts)) => attempts.tried_nodes.as_slice(),
             _ => &[],
@@ -228,7 +234,7 @@ impl Player {
         Some(self.placement.read_plan(&group, member, part))
     }
 
-    fn group(&self, at: ChunkIndex) -> Option<GroupMember> {
+    pub(crate) fn group(&self, at: ChunkIndex) -> Option<GroupMember> {
         let timeline = &self.tracks.get(at.track)?.timeline;
         let (chunk, part) = timeline.chunk(at.cursor())?;
         let nth = timeline.chunk_index_in_part(at.cursor())?;

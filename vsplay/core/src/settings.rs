@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use vs_core::limit::{CHUNK_BYTES_MAX, STRIPE_DATA};
 
+use crate::picker::Scheduler;
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlayerSettings {
     /// Most chunk fetches in flight.
@@ -23,6 +25,25 @@ pub struct PlayerSettings {
     pub real_time: bool,
     pub start: Duration,
     pub end: Option<Duration>,
+    pub speed: f64,
+    pub scheduler: Scheduler,
+    /// For the random scheduler.
+    pub seed: u64,
+    /// Whether the smart scheduler may hedge.
+    pub hedge: bool,
+    /// Whether the rendition follows the network.
+    pub adapts_quality: bool,
+    /// The zone of the player.
+    pub zone: Option<String>,
+    /// By the name of a node or a zone; the last that matches counts.
+    pub costs_per_gib: Vec<(String, f64)>,
+}
+
+impl PlayerSettings {
+    /// Without real time there are no deadlines.
+    pub(crate) fn hedges(&self) -> bool {
+        self.hedge && self.real_time && self.scheduler == Scheduler::Smart
+    }
 }
 
 impl Default for PlayerSettings {
@@ -38,6 +59,13 @@ impl Default for PlayerSettings {
             real_time: true,
             start: Duration::ZERO,
             end: None,
+            speed: 1.0,
+            scheduler: Scheduler::Smart,
+            seed: 0,
+            hedge: true,
+            adapts_quality: false,
+            zone: None,
+            costs_per_gib: Vec::new(),
         }
     }
 }
@@ -46,6 +74,7 @@ impl Default for PlayerSettings {
 pub const MEMORY_BYTES_MIN: u64 = 32 << 20;
 /// Most bytes fetched to rebuild chunks of one stripe.
 pub const STRIPE_BYTES_MAX: u64 = (STRIPE_DATA * CHUNK_BYTES_MAX) as u64;
+pub const SPEEDS: std::ops::RangeInclusive<f64> = 0.25..=4.0;
 /// Highest `concurrency`.
 pub const CONCURRENCY_MAX: usize = 64;
 /// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the buffer is low.
@@ -53,8 +82,11 @@ pub const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 pub const STALL_TIMEOUT_LOW_BUFFER: Duration = Duration::from_millis(600);
 /// The same when no other node is left.
 pub const STALL_TIMEOUT_LAST_NODE: Duration = Duration::from_secs(5);
-/// After this many failures in a row a node is excluded, and for how long.
-pub const FAILURES_MAX: u32 = 3;
+pub const PING_TIMEOUT: Duration = Duration::from_secs(2);
+/// A node is excluded when half of this many latest requests failed, or when it answers no ping for this long.
+pub const RECENT_REQUESTS: usize = 6;
+pub const SILENCE_MAX: Duration = Duration::from_secs(10);
+/// A node that failed is excluded for this long, or until it answers a ping if it had not answered at all.
 pub const EXCLUSION_TIME: Duration = Duration::from_secs(30);
 /// Wait before all nodes are tried again for a chunk; it doubles with every round up to the maximum.
 pub const RETRY_BACKOFF: Duration = Duration::from_millis(250);

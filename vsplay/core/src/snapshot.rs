@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde::Serialize;
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, manifest::TrackKind};
 
 use crate::{
     buffer::{BufferSlot, TrackBuffer},
@@ -65,6 +65,7 @@ pub struct NodeView {
     pub share: f64,
     pub bad_copies: u64,
     pub excluded: bool,
+    pub excluded_by_user: bool,
 }
 
 /// A fetch in flight, or a recently finished one.
@@ -100,6 +101,9 @@ pub struct PlaybackSnapshot {
     /// Recent throughput; 0 while unknown.
     pub throughput_mbps: f64,
     pub failovers: u64,
+    pub hedges: u64,
+    pub switches: u64,
+    pub speed: f64,
     pub rebuffer_count: u64,
     pub rebuffer: Duration,
     pub bytes_fetched: u64,
@@ -137,6 +141,9 @@ impl Player {
             downloads: self.downloads(now),
             throughput_mbps: self.throughput.recent_bps().unwrap_or(0.0) / 1e6,
             failovers: self.counters.failovers,
+            hedges: self.counters.hedges,
+            switches: self.counters.switches,
+            speed: self.speed(),
             rebuffer_count: stats.rebuffer_count,
             rebuffer: stats.rebuffer,
             bytes_fetched: self.counters.bytes_fetched,
@@ -160,6 +167,7 @@ impl Player {
             share: node.chunks as f64 / total,
             bad_copies: node.bad_copies,
             excluded: node.is_excluded(now),
+            excluded_by_user: node.is_excluded_by_user,
         };
         let mut views: Vec<_> = self.nodes.iter().map(view).collect();
         views.sort_by(|a, b| b.score.total_cmp(&a.score).then(a.id.cmp(&b.id)));
@@ -167,7 +175,10 @@ impl Player {
     }
 
     fn map(&self) -> Vec<MapCell> {
-        let Some(buffer) = self.tracks.first().filter(|buffer| buffer.is_positioned()) else { return Vec::new() };
+        let track = self.selected_of(TrackKind::Video).or(self.selected().next());
+        let Some(buffer) = track.map(|track| &self.tracks[track]).filter(|buffer| buffer.is_positioned()) else {
+            return Vec::new();
+        };
         let position = self.position();
         let current = match buffer.timeline.segment_at(position) {
             SegmentLookup::Segment(no) => no,

@@ -8,6 +8,7 @@ use std::{
 use vs_core::{
     group::ChunkGroup,
     id::{AssetId, NodeId},
+    manifest::{Track, TrackKind},
     read::{GroupRead, MemberRequest},
 };
 
@@ -16,6 +17,7 @@ use crate::{
     clock::{Bounds, Phase, PlayClock},
     event::{BufferKey, ChunkIndex, FetchId, Generation, MediaSource, StripeIndex},
     node::NodeTable,
+    picker::NodePicker,
     placement::Placement,
     settings::PlayerSettings,
     throughput::Throughput,
@@ -29,6 +31,9 @@ pub struct Player {
     pub(crate) placement: Placement,
     pub(crate) tracks: Vec<TrackBuffer>,
     pub(crate) nodes: NodeTable,
+    pub(crate) picker: Box<dyn NodePicker>,
+    pub(crate) screen_lines: u32,
+    pub(crate) is_prefetching: bool,
     pub(crate) fetches: BTreeMap<FetchId, Fetch>,
     /// Stripes that are read to rebuild chunks that no node returns.
     pub(crate) stripes: BTreeMap<StripeIndex, StripeRead>,
@@ -48,19 +53,25 @@ pub struct Player {
     /// When something useful last happened; timeouts are measured from here.
     pub(crate) last_progress: Duration,
     pub(crate) placement_reload: PlacementReload,
-    pub(crate) has_begun: bool,
+
     pub(crate) is_view_counted: bool,
 }
 
 impl Player {
     #[must_use]
     pub fn new(settings: PlayerSettings, source: MediaSource) -> Self {
-        let buffer = |track| TrackBuffer::new(TrackTimeline::new(track, settings.end));
+        let selected = source.tracks.len();
+        let buffer = |(no, track)| TrackBuffer::new(TrackTimeline::new(track, settings.end), no < selected);
+        let mut clock = PlayClock::new(settings.start);
+        clock.speed = settings.speed;
         let mut nodes = NodeTable::default();
         nodes.set_nodes(&source.placement.nodes, source.connect);
         Self {
-            clock: PlayClock::new(settings.start),
-            tracks: source.tracks.into_iter().map(buffer).collect(),
+            clock,
+            picker: settings.scheduler.picker(settings.seed),
+            screen_lines: u32::MAX,
+            is_prefetching: false,
+            tracks: source.tracks.into_iter().chain(source.alternatives).enumerate().map(buffer).collect(),
             placement: source.placement,
             nodes,
             fetches: BTreeMap::new(),
@@ -77,7 +88,7 @@ impl Player {
             parts: PartQueue::default(),
             last_progress: Duration::ZERO,
             placement_reload: PlacementReload::default(),
-            has_begun: false,
+
             is_view_counted: false,
             settings,
         }
@@ -106,7 +117,47 @@ impl Player {
     /// Where playback ends: at the end of the video, or at `--end`.
     #[must_use]
     pub fn end(&self) -> Duration {
-        self.tracks.iter().map(|buffer| buffer.timeline.end_time()).max().unwrap_or_default()
+        self.selected().map(|track| self.tracks[track].timeline.end_time()).max().unwrap_or_default()
+    }
+
+    #[must_use]
+    pub fn generation(&self) -> Generation {
+        self.generation
+    }
+
+    #[must_use]
+    pub fn speed(&self) -> f64 {
+        self.clock.speed
+    }
+
+    #[must_use]
+    pub fn adapts_quality(&self) -> bool {
+        self.settings.adapts_quality
+    }
+
+    #[must_use]
+    pub fn track(&self, track: usize) -> &Track {
+        self.tracks[track].timeline.track()
+    }
+
+    pub fn tracks_of(&self, kind: TrackKind) -> impl Iterator<Item = usize> {
+        (0..self.tracks.len()).filter(move |track| self.track(*track).kind == kind)
+    }
+
+    /// The tracks that are fetched.
+    pub fn selected(&self) -> impl Iterator<Item = usize> {
+        (0..self.tracks.len()).filter(|track| self.tracks[*track].is_selected)
+    }
+
+    #[must_use]
+    pub fn selected_of(&self, kind: TrackKind) -> Option<usize> {
+        self.selected().find(|track| self.track(*track).kind == kind)
+    }
+
+    /// Whether all that is played of a track has been fed.
+    #[must_use]
+    pub fn is_fed(&self, track: usize) -> bool {
+        self.tracks[track].buffered_to() == Duration::MAX
     }
 
     /// What a fetch or rebuild in progress is for: the caller keeps its bytes under this key. None if they are not
@@ -136,10 +187,13 @@ impl Player {
         self.tracks.get(at.track).is_some_and(|buffer| buffer.timeline.is_past_end(buffer.timeline.next(at.cursor())))
     }
 
-    /// Whether neither the start nor the end of the video is cut off.
+    /// Whether the selected tracks are fed whole, once and in order.
     #[must_use]
     pub fn plays_whole_video(&self) -> bool {
-        self.settings.start.is_zero() && self.settings.end.is_none()
+        self.settings.start.is_zero()
+            && self.settings.end.is_none()
+            && self.generation == 1
+            && self.counters.switches == 0
     }
 
     /// Bytes buffered and requested.
@@ -164,8 +218,9 @@ impl Player {
     }
 
     /// Chunks that start before this are fetched.
-    pub(crate) fn horizon(&self) -> Duration {
-        self.position() + self.settings.target_buffer
+    #[must_use]
+    pub fn horizon(&self) -> Duration {
+        self.position() + if self.is_prefetching { self.settings.start_buffer } else { self.settings.target_buffer }
     }
 
     pub(crate) fn slot_mut(&mut self, at: ChunkIndex) -> Option<&mut BufferSlot> {
@@ -193,6 +248,14 @@ pub(crate) struct Fetch {
     pub(crate) last_progress: Duration,
     /// All bytes the node had sent when this fetch began.
     pub(crate) node_bytes_before: u64,
+    /// The other fetch of the same chunk, after a hedge.
+    pub(crate) rival: Option<FetchId>,
+}
+
+impl Fetch {
+    pub(crate) fn missing_bytes(&self) -> u64 {
+        self.total_bytes.saturating_sub(self.received_bytes)
+    }
 }
 
 /// Manifest parts that are being fetched or failed, by track and number.
@@ -217,6 +280,10 @@ pub(crate) struct Counters {
     pub(crate) bytes_wasted: u64,
     pub(crate) chunks_verified: u64,
     pub(crate) failovers: u64,
+    pub(crate) hedges: u64,
+    /// Bytes that only hedges have cost.
+    pub(crate) hedge_bytes: u64,
+    pub(crate) switches: u64,
     pub(crate) first_chunk: Option<Duration>,
 }
 

@@ -39,22 +39,20 @@ impl Player {
         now: Duration,
         at: ChunkIndex,
         (stripe, group, member): (StripeIndex, ChunkGroup, usize),
+        mut attempts: FetchAttempts,
         is_new: bool,
         effects: &mut Vec<Effect>,
     ) {
-        let mut attempts = match self.tracks[at.track].slots.remove(&at.cursor()) {
-            Some(BufferSlot::Pending(attempts)) => attempts,
-            _ => FetchAttempts::default(),
-        };
+        let slow: &[_] = if attempts.is_bound_late { &attempts.tried_nodes } else { &[] };
         if is_new {
             self.reserved_bytes += u64::from(group.members[member].bytes);
         }
-        if !self.stripes.contains_key(&stripe) && !self.open_stripe(now, stripe, group) {
+        if !self.stripes.contains_key(&stripe) && !self.open_stripe(now, stripe, group, slow) {
             attempts.not_before = now + RETRY_BACKOFF;
             self.tracks[at.track].slots.insert(at.cursor(), BufferSlot::Pending(attempts));
             return;
         }
-        self.counters.failovers += 1;
+        self.counters.failovers += u64::from(!attempts.is_bound_late);
         if let Some(read) = self.stripes.get_mut(&stripe) {
             read.wanted.push(member);
             read.group_read.add_wanted(member);
@@ -67,19 +65,23 @@ impl Player {
         self.advance_stripe_read(now, stripe, effects);
     }
 
-    /// False when there is not enough memory now.
-    fn open_stripe(&mut self, now: Duration, at: StripeIndex, group: ChunkGroup) -> bool {
+    pub(crate) fn stripe_cursors(&self, at: StripeIndex, group: &ChunkGroup) -> Vec<Cursor> {
+        self.tracks[at.track].timeline.cursors_in_part(at.part, at.stripe * STRIPE_DATA, group.data_count)
+    }
+
+    /// False when there is not enough memory now. The `slow` nodes are asked last.
+    fn open_stripe(&mut self, now: Duration, at: StripeIndex, group: ChunkGroup, slow: &[NodeId]) -> bool {
         let longest = group.members.iter().map(|member| u64::from(member.bytes)).max().unwrap_or(0);
         let reserved_bytes = longest * u64::try_from(group.data_count).unwrap_or(u64::MAX);
         if self.reserved_bytes + reserved_bytes > self.settings.memory_bytes_max {
             return false;
         }
         let timeline = &self.tracks[at.track].timeline;
-        let cursors = timeline.cursors_in_part(at.part, at.stripe * STRIPE_DATA, group.data_count);
+        let cursors = self.stripe_cursors(at, &group);
         let Some((_, part)) = cursors.first().and_then(|cursor| timeline.segment(cursor.segment)) else {
             return false;
         };
-        let excluded: Vec<_> = self.nodes.excluded(now).collect();
+        let excluded: Vec<_> = self.nodes.excluded(now).chain(slow.iter().copied()).collect();
         let read = StripeRead {
             group_read: self.placement.start_group_read(&group, part, &excluded),
             group,
@@ -239,7 +241,7 @@ impl Player {
         self.start_fetch(now, FetchRequest { at: chunk_at, piece, chunk, node: request.node, for_stripe }, effects);
     }
 
-    fn is_upcoming(&self, at: ChunkIndex) -> bool {
+    pub(crate) fn is_upcoming(&self, at: ChunkIndex) -> bool {
         let buffer = &self.tracks[at.track];
         buffer.is_positioned() && at.cursor() >= buffer.feed_cursor() && !buffer.timeline.is_past_end(at.cursor())
     }

@@ -9,6 +9,8 @@ const BUCKET: Duration = Duration::from_millis(250);
 const BUCKETS_MAX: usize = 20;
 /// With fewer bytes the rate is unknown.
 const SAMPLE_BYTES_MIN: u64 = 32 << 10;
+/// A rate tells more about bandwidth than about latency after this time, or these bytes.
+const SETTLED: Bucket = Bucket { busy: Duration::from_secs(1), bytes: 4 << 20 };
 /// Fetches are assumed to take this much longer than measured, because rates fluctuate.
 const SAFETY_FACTOR: f64 = 1.3;
 
@@ -56,11 +58,30 @@ impl Throughput {
     /// Recent rate in bit/s; none before enough has arrived.
     #[must_use]
     pub fn recent_bps(&self) -> Option<f64> {
-        let sum = self.recent.iter().fold(Bucket::default(), |sum, bucket| Bucket {
-            busy: sum.busy + bucket.busy,
-            bytes: sum.bytes + bucket.bytes,
-        });
-        (sum.bytes >= SAMPLE_BYTES_MIN).then(|| rate_bps(sum))
+        Some(self.recent_sum()).filter(|sum| sum.bytes >= SAMPLE_BYTES_MIN).map(rate_bps)
+    }
+
+    /// The same, but also known when next to nothing has arrived for a while.
+    pub(crate) fn estimate_bps(&self) -> Option<f64> {
+        let sum = self.recent_sum();
+        self.recent_bps().or((sum.busy >= BUCKET).then(|| rate_bps(Bucket { bytes: SAMPLE_BYTES_MIN, ..sum })))
+    }
+
+    /// The same, but not from the first few bytes.
+    pub(crate) fn settled_bps(&self) -> Option<f64> {
+        self.recent_bps().filter(|_| self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes)
+    }
+
+    fn recent_sum(&self) -> Bucket {
+        Bucket {
+            busy: self.recent.iter().map(|bucket| bucket.busy).sum(),
+            bytes: self.recent.iter().map(|bucket| bucket.bytes).sum(),
+        }
+    }
+
+    /// Makes the next samples stand alone.
+    pub(crate) fn forget_recent(&mut self) {
+        self.recent.clear();
     }
 
     /// Mean rate since the start in Mbit/s; 0 when nothing has arrived.

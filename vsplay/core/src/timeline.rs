@@ -40,18 +40,24 @@ pub struct TrackTimeline {
     outdated: BTreeSet<u32>,
     /// Segments that start here or later are not played.
     end: Option<Duration>,
+    /// Nor are this segment and those after it: another track is.
+    pub(crate) stop_segment: u32,
 }
 
 impl TrackTimeline {
     #[must_use]
     pub fn new(track: Track, end: Option<Duration>) -> Self {
         let parts = vec![None; track.parts.len()];
-        Self { track, parts, outdated: BTreeSet::new(), end }
+        Self { stop_segment: track.segments, track, parts, outdated: BTreeSet::new(), end }
     }
 
     #[must_use]
     pub fn track(&self) -> &Track {
         &self.track
+    }
+
+    pub(crate) fn bitrate_bps(&self) -> f64 {
+        if self.track.duration_us == 0 { 0.0 } else { self.track.bytes as f64 * 8e6 / self.track.duration_us as f64 }
     }
 
     /// Adds a part. False when it does not match the track.
@@ -122,6 +128,9 @@ impl TrackTimeline {
     pub fn segment_at(&self, time: Duration) -> SegmentLookup {
         for part in &self.parts {
             let Some(part) = part else { return SegmentLookup::Unknown };
+            if part.segments.last().is_some_and(|last| segment_end(last) <= time) {
+                continue;
+            }
             for (no, segment) in (part.first_segment..).zip(&part.segments) {
                 if segment_end(segment) > time {
                     return if self.starts_after_end(segment) {
@@ -138,7 +147,7 @@ impl TrackTimeline {
     /// Whether nothing of the track is played from `at` on.
     #[must_use]
     pub fn is_past_end(&self, at: Cursor) -> bool {
-        at.segment >= self.track.segments
+        at.segment >= self.stop_segment
             || self.segment(at.segment).is_some_and(|(segment, _)| self.starts_after_end(segment))
     }
 

@@ -115,13 +115,13 @@ impl Player {
     fn can_play_through(&self) -> bool {
         let Some(rate_bps) = self.throughput.recent_bps() else { return false };
         let (position, horizon) = (self.position(), self.horizon());
-        if self.tracks.iter().any(|buffer| buffer.timeline.segment_at(horizon) == SegmentLookup::Unknown) {
+        if self.selected().any(|track| self.tracks[track].timeline.segment_at(horizon) == SegmentLookup::Unknown) {
             return false;
         }
         let mut upcoming = Vec::new();
         for buffer in &self.tracks {
             upcoming.extend(buffer.missing_before(horizon).map(|(time, at)| UpcomingChunk {
-                due: time.saturating_sub(position),
+                due: time.max(buffer.from).saturating_sub(position).div_f64(self.speed()),
                 bytes: buffer.chunk_bytes(at).saturating_sub(self.received(buffer, at)),
             }));
         }
@@ -129,7 +129,7 @@ impl Player {
         can_play_through(&upcoming, rate_bps, self.settings.concurrency)
     }
 
-    fn received(&self, buffer: &TrackBuffer, at: Cursor) -> u64 {
+    pub(crate) fn received(&self, buffer: &TrackBuffer, at: Cursor) -> u64 {
         match buffer.slots.get(&at) {
             Some(BufferSlot::Fetching(fetch, _)) => self.fetches.get(fetch).map_or(0, |fetch| fetch.received_bytes),
             _ => 0,

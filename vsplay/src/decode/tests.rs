@@ -1,32 +1,39 @@
 //! What the pane shows of still, interlaced and HDR pictures.
 
-use std::process::Command;
+use std::{
+    process::Command,
+    time::{Duration, Instant},
+};
 
-use ratatui::style::Color;
+use tokio_util::task::TaskTracker;
+use vs_core::manifest::{Track, TrackKind};
 
-use super::*;
+use super::{decoder::Decoder, video::VideoDecoders};
+use crate::chunk_store::Chunk;
 
 /// A decoder that was fed one segment, which ffmpeg makes with these arguments.
 fn decoder_of(args: &str) -> Decoder {
     let args = format!("-v error -f lavfi -i {args} -c:v libx264 -crf 5 -movflags +delay_moov+frag_keyframe -f mp4 -");
     let mut track = Command::new("ffmpeg").args(args.split_whitespace()).output().expect("ffmpeg runs").stdout;
     let segment = track.split_off(track.windows(4).position(|kind| kind == b"moof").expect("it has a fragment") - 4);
-    let mut decoder = Decoder::new(track, Palette::True, Size { columns: 32, rows: 16 });
-    decoder.feed(0, Duration::ZERO, segment.into());
+    let mut decoder =
+        Decoder::new(0, Track { init: track, ..Track::new("v0", TrackKind::Video, "h264") }, TaskTracker::new());
+    decoder.feed(Duration::ZERO, Chunk::Memory(segment.into()));
     decoder.flush();
     decoder
 }
 
 /// The two pixels in the middle of the first frame that is shown at this time.
-async fn pixels_at(mut decoder: Decoder, position: Duration) -> [[u8; 3]; 2] {
-    decoder.from = position;
-    let began = Instant::now();
-    while !decoder.advance_to(position) && began.elapsed() < Duration::from_secs(60) {
+async fn pixels_at(decoder: Decoder, position: Duration) -> [[u8; 3]; 2] {
+    let (mut video, began) = (VideoDecoders::default(), Instant::now());
+    video.show_from(Duration::ZERO, decoder);
+    loop {
+        if let Some(frame) = video.advance_to(position, Some((32, 32))) {
+            return [16, 17].map(|row| frame.pixels[row * 32 + 16]);
+        }
+        assert_eq!(video.current().unwrap().error, None);
+        assert!(began.elapsed() < Duration::from_secs(60), "no frame");
         tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    match decoder.current_frame().map(|frame| frame.cells[8 * 32 + 16]) {
-        Some((Color::Rgb(a, b, c), Color::Rgb(d, e, f))) => [[a, b, c], [d, e, f]],
-        _ => panic!("no frame: {:?}", decoder.error()),
     }
 }
 

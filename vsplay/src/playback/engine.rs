@@ -6,7 +6,7 @@
 
 use std::{
     collections::{HashMap, VecDeque},
-    sync::Arc,
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
@@ -27,7 +27,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::NodeId,
+    limit::CHUNK_BYTES_MAX,
     manifest::Track,
+    text::sanitize,
     unit::human_duration,
 };
 use vs_wire::v1::NodeInfo;
@@ -36,13 +38,19 @@ use vsplay_core::{
     placement::Placement,
     player::Player,
     report::Report,
+    snapshot::PlaybackSnapshot,
 };
 
 use super::{
     outputs::Outputs,
+    presenter::Presenter,
     transfer::{self, ChunkFetch, EngineEvent, EventSender, WriteError},
 };
-use crate::args::Options;
+use crate::{
+    chunk_store::{ChunkStore, SPILL_BYTES_MAX, lock},
+    options::{Options, PlayerKind},
+    tracks::Tracks,
+};
 
 const QUEUED_EVENTS_MAX: usize = 1024;
 /// How often the core gets an event when nothing else happens.
@@ -59,22 +67,25 @@ pub(crate) struct Engine {
     pub(crate) manifest: Arc<VideoManifest>,
     pub(crate) tracks: Arc<[Track]>,
     pub(crate) cluster: FailoverClient,
-    pub(crate) outputs: Outputs,
+    outputs: Outputs,
+    pub(crate) presenter: Option<Presenter>,
+    /// What the user has not been told yet.
+    pub(crate) notices: Vec<String>,
+    memory_bytes_max: u64,
     pub(crate) log: VecDeque<LogLine>,
-    reader: Arc<VideoReader>,
+    pub(crate) reader: Arc<VideoReader>,
     nodes: HashMap<NodeId, NodeInfo>,
     chunks: ChunkClient,
     began: Instant,
     queue: mpsc::Receiver<EngineEvent>,
     events: EventSender,
-    buffered: HashMap<BufferKey, Bytes>,
+    pub(crate) buffered: Arc<Mutex<ChunkStore>>,
     transfers: HashMap<FetchId, (ChunkIndex, AbortHandle)>,
     errors: VecDeque<(ChunkIndex, ChunkError)>,
     part_failure: Option<Failure>,
     write_error: Option<WriteError>,
     ticks: Interval,
     refreshing: AbortHandle,
-    generation: Generation,
     ending: Option<EndReason>,
     timeout: Duration,
 }
@@ -84,19 +95,27 @@ impl Engine {
     pub(crate) async fn new(
         cluster: FailoverClient,
         reader: VideoReader,
-        tracks: Vec<Track>,
+        Tracks { selected, alternatives }: Tracks,
         options: &Options,
         connect: Duration,
         began: Instant,
     ) -> Result<Self, Failure> {
         let (events, queue) = mpsc::channel(QUEUED_EVENTS_MAX);
+        let tracks = [&selected[..], &alternatives].concat();
         let outputs = Outputs::open(&tracks, options.output.as_deref(), &events).await?;
         let reader = Arc::new(reader);
         let manifest = reader.manifest();
         let placement = placement(&manifest);
+        let mut settings = options.settings.clone();
+        let memory_bytes_max = settings.memory_bytes_max;
+        // a file's writer keeps its chunks in memory, and without real time a long buffer is of no use
+        let spills = settings.real_time && options.output.is_none();
+        let in_flight_bytes = (settings.concurrency * CHUNK_BYTES_MAX) as u64;
+        let buffered = ChunkStore::new(spills.then_some(memory_bytes_max.saturating_sub(in_flight_bytes)));
+        settings.memory_bytes_max = memory_bytes_max.saturating_add(if spills { SPILL_BYTES_MAX } else { 0 });
         let player = Player::new(
-            options.settings.clone(),
-            MediaSource { asset: manifest.asset, tracks: tracks.clone(), placement, connect },
+            settings,
+            MediaSource { asset: manifest.asset, tracks: selected, alternatives, placement, connect },
         );
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -115,14 +134,17 @@ impl Engine {
             began,
             queue,
             events,
-            buffered: HashMap::new(),
+            buffered: Arc::new(Mutex::new(buffered)),
+            presenter: (options.player == PlayerKind::Builtin).then(Presenter::default),
+            notices: Vec::new(),
+            memory_bytes_max,
             transfers: HashMap::new(),
             errors: VecDeque::new(),
             part_failure: None,
             write_error: None,
             ticks,
             refreshing,
-            generation: 0,
+
             ending: None,
             timeout,
         })
@@ -143,7 +165,36 @@ impl Engine {
     }
 
     pub(crate) fn report(&self) -> Report {
-        self.player.report(self.now(), self.outputs.reports())
+        self.player.report(self.now(), self.outputs.reports(&self.player.selected().collect::<Vec<_>>()))
+    }
+
+    /// Its bytes are those in memory.
+    pub(crate) fn snapshot(&self) -> PlaybackSnapshot {
+        let snapshot = self.player.snapshot(self.now());
+        let held_bytes = snapshot.held_bytes.saturating_sub(self.spilled_bytes());
+        PlaybackSnapshot { held_bytes, memory_bytes_max: self.memory_bytes_max, ..snapshot }
+    }
+
+    pub(crate) fn spilled_bytes(&self) -> u64 {
+        lock(&self.buffered).bytes().1
+    }
+
+    pub(crate) fn is_completed(&self) -> bool {
+        self.ending == Some(EndReason::Completed)
+    }
+
+    /// Keeps the sound going, and sets the clock by it.
+    pub(crate) fn play_sound(&mut self) {
+        match self.presenter.as_mut().map_or(Ok(None), |presenter| presenter.play_sound(&self.player)) {
+            Ok(heard) => self.dispatch(heard.map_or(Event::Tick, Event::Heard)),
+            Err(why) => self.notify(&format!("no sound: {why}")),
+        }
+    }
+
+    /// Tells the user the first line, and logs all.
+    pub(crate) fn notify(&mut self, text: &str) {
+        self.notices.extend(text.lines().next().map(sanitize));
+        text.lines().for_each(|line| self.add_log_line(line));
     }
 
     /// Handles the next event or tick. Cancel-safe.
@@ -161,12 +212,10 @@ impl Engine {
             EngineEvent::Event(event) => self.dispatch(event),
             EngineEvent::Chunk { fetch, bytes } => {
                 self.transfers.remove(&fetch);
-                self.store_chunk(fetch, bytes);
-                self.dispatch(Event::ChunkDone { fetch });
+                self.store_chunk(fetch, &bytes, Event::ChunkDone { fetch });
             }
             EngineEvent::Rebuilt { fetch, bytes: Some(bytes) } => {
-                self.store_chunk(fetch, bytes);
-                self.dispatch(Event::Rebuilt { fetch });
+                self.store_chunk(fetch, &bytes, Event::Rebuilt { fetch });
             }
             EngineEvent::Rebuilt { fetch, bytes: None } => self.dispatch(Event::RebuildFailed { fetch }),
             EngineEvent::ChunkFailed { fetch, error } => {
@@ -204,9 +253,12 @@ impl Engine {
         }
     }
 
-    fn store_chunk(&mut self, fetch: FetchId, bytes: Bytes) {
-        if let Some(piece) = self.player.fetch_target(fetch) {
-            self.buffered.insert(piece, bytes);
+    fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes, done: Event) {
+        let stored = self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
+        self.dispatch(done);
+        if let Some(Err(error)) = stored {
+            self.notify(&format!("the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"));
+            self.dispatch(Event::LimitBytes(self.memory_bytes_max));
         }
     }
 
@@ -239,7 +291,9 @@ impl Engine {
             Effect::Rebuild { fetch, at, group, member, from } => {
                 tracing::debug!(track = at.track, segment = at.segment, chunk = at.chunk, "rebuild");
                 let mut members = vec![None; group.members.len()];
-                from.iter().for_each(|(member, piece)| members[*member] = self.buffered.get(piece).cloned());
+                from.iter().for_each(|(member, piece)| {
+                    members[*member] = lock(&self.buffered).get(*piece).and_then(|chunk| chunk.read().ok())
+                });
                 transfer::rebuild(fetch, group, members, member, self.events.clone());
             }
             Effect::CancelFetch { fetch } => {
@@ -247,14 +301,10 @@ impl Engine {
                     transfer.abort();
                 }
             }
-            Effect::Restart { generation, position } => {
-                self.generation = generation;
-                if let Some(decoder) = &mut self.outputs.decoder {
-                    decoder.restart(position);
-                }
-            }
+            Effect::Restart { tracks, .. } => self.presenter.as_mut()?.restart(&self.player, &tracks),
+            Effect::Switch { track, from } => self.presenter.as_mut()?.switch(&self.player, track, from),
             Effect::Feed { at, generation } => return self.feed(at, generation),
-            Effect::Release { piece } => drop(self.buffered.remove(&piece)),
+            Effect::Release { piece } => lock(&self.buffered).remove(piece),
             Effect::Ping { node } => {
                 if let Some(info) = self.nodes.get(&node) {
                     transfer::ping(self.chunks.clone(), node, info.addr.clone(), self.events.clone());
@@ -262,7 +312,7 @@ impl Engine {
             }
             Effect::ReloadPlacement => transfer::reload_placement(self.reader.clone(), self.events.clone()),
             Effect::CountView => transfer::count_view(self.cluster.clone(), self.manifest.id.to_string(), self.timeout),
-            Effect::Log(message) => self.add_log_line(message.to_string()),
+            Effect::Log(message) => self.add_log_line(&message.to_string()),
             Effect::Finish(ending) => self.ending = Some(ending),
         }
         None
@@ -280,19 +330,24 @@ impl Engine {
     }
 
     fn feed(&mut self, at: ChunkIndex, generation: Generation) -> Option<Event> {
-        let start = self.player.segment_start(at);
-        let bytes = self.buffered.get(&BufferKey::Media(at))?;
-        let is_consumed = self.outputs.feed(at, generation, start, bytes);
-        if let Some(decoder) = &mut self.outputs.decoder
-            && at.track == 0
-            && (self.player.is_last_chunk(at) || self.player.ends_with_still(at))
-        {
-            decoder.flush();
+        let chunk = lock(&self.buffered).get(BufferKey::Media(at))?;
+        let bytes = match chunk.read() {
+            Ok(bytes) => bytes,
+            Err(error) => {
+                let failure =
+                    Failure::new(ErrorCode::LocalFile, "cannot read the buffer back from the disk").because(error);
+                self.write_error = Some(WriteError::Failed(failure.hint("keep it in memory: `--mem 4GiB`")));
+                return Some(Event::Quit);
+            }
+        };
+        if let Some(presenter) = &mut self.presenter {
+            presenter.feed(&self.player, at, chunk, &bytes);
         }
-        is_consumed.then_some(Event::Consumed { at, generation })
+        self.outputs.feed(at, generation, &bytes).then_some(Event::Consumed { at, generation })
     }
 
-    pub(crate) fn add_log_line(&mut self, text: String) {
+    pub(crate) fn add_log_line(&mut self, text: &str) {
+        let text = sanitize(text);
         tracing::info!("{text}");
         if self.log.len() == LOG_MAX {
             self.log.pop_front();
@@ -308,6 +363,9 @@ impl Engine {
         }
         // Writers must not wait for a full queue that is no longer read.
         self.queue.close();
+        if let Some(presenter) = &mut self.presenter {
+            presenter.close().await;
+        }
         let written = self.outputs.close().await;
         let error = self.write_error.take().or(written.err());
         match error {
@@ -317,17 +375,12 @@ impl Engine {
         }
         match self.ending.clone() {
             None | Some(EndReason::Quit) => Ok(()),
-            Some(EndReason::Completed) if self.played_everything() => self.outputs.verify_tracks(&self.tracks),
+            Some(EndReason::Completed) if self.player.plays_whole_video() => self.outputs.verify_tracks(&self.player),
             Some(EndReason::Completed) => Ok(()),
             Some(EndReason::ChunkLost { at, hash }) => Err(self.chunk_lost(at, hash)),
             Some(EndReason::PartLost { track, no }) => Err(self.part_lost(track, no)),
             Some(EndReason::StartTimedOut) => Err(self.start_timed_out()),
         }
-    }
-
-    /// Whether the outputs have every track whole and in order.
-    fn played_everything(&self) -> bool {
-        self.generation == 1 && self.player.plays_whole_video()
     }
 
     fn chunk_lost(&self, at: ChunkIndex, hash: ChunkHash) -> Failure {

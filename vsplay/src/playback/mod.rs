@@ -1,7 +1,13 @@
-//! Playback: `engine` runs it, `transfer` does the network I/O, `outputs` and `report` write the results.
+//! The playback of one video: `open` finds it, `engine` runs it, `transfer` does the network I/O, `presenter` shows it,
+//! `outputs` and `report` write the results.
 
+pub(crate) mod control;
 pub(crate) mod engine;
-pub(crate) mod headless;
+pub(crate) mod monitor;
+mod netem;
+pub(crate) mod open;
 pub(crate) mod outputs;
+pub(crate) mod positions;
+pub(crate) mod presenter;
 pub(crate) mod report;
 pub(crate) mod transfer;

@@ -1,4 +1,4 @@
-//! The outputs of verified data: every track is hashed, some are written to files, and the video track may be decoded.
+//! The outputs of verified data: every track is hashed, and some are written to files.
 //!
 //! The output of a track is its init segment, then its chunks as they are fed; after a seek it continues from the new
 //! position. A slow file throttles fetching, because a chunk is consumed only when it is written.
@@ -6,7 +6,6 @@
 use std::{
     io,
     path::{Path, PathBuf},
-    time::Duration,
 };
 
 use bytes::Bytes;
@@ -23,11 +22,12 @@ use vs_core::{
 };
 use vsplay_core::{
     event::{ChunkIndex, Generation},
+    player::Player,
     report::TrackReport,
 };
 
 use super::transfer::{EngineEvent, EventSender, WriteError};
-use crate::{args::is_stdout, decode::Decoder};
+use crate::options::is_stdout;
 
 type QueuedWrite = (ChunkIndex, Generation, Bytes);
 
@@ -37,6 +37,7 @@ struct TrackOutput {
     hasher: Hasher,
     bytes: u64,
     file: Option<Writer>,
+    is_fed: bool,
 }
 
 #[derive(Debug)]
@@ -48,8 +49,6 @@ struct Writer {
 #[derive(Debug)]
 pub(crate) struct Outputs {
     tracks: Vec<TrackOutput>,
-    /// Decodes the first track, if the dashboard shows it.
-    pub(crate) decoder: Option<Decoder>,
 }
 
 impl Outputs {
@@ -65,25 +64,21 @@ impl Outputs {
             let mut hasher = Hasher::default();
             hasher.update(&track.init);
             let bytes = u64::try_from(track.init.len()).unwrap_or(u64::MAX);
-            outputs.push(TrackOutput { name: track.name.clone(), hasher, bytes, file });
+            outputs.push(TrackOutput { name: track.name.clone(), hasher, bytes, file, is_fed: false });
         }
-        Ok(Self { tracks: outputs, decoder: None })
+        Ok(Self { tracks: outputs })
     }
 
     /// Takes the next chunk of a track. True if it is consumed at once; otherwise the file's writer reports it.
-    pub(crate) fn feed(&mut self, at: ChunkIndex, generation: Generation, start: Duration, bytes: &Bytes) -> bool {
-        if at.track == 0
-            && let Some(decoder) = &mut self.decoder
-        {
-            decoder.feed(at.segment, start, bytes.clone());
-        }
+    pub(crate) fn feed(&mut self, at: ChunkIndex, generation: Generation, bytes: &Bytes) -> bool {
         let Some(track) = self.tracks.get_mut(at.track) else { return true };
         track.hasher.update(bytes);
+        track.is_fed = true;
         track.bytes += u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         track.file.as_ref().is_none_or(|file| file.chunks.send((at, generation, bytes.clone())).is_err())
     }
 
-    /// Waits until everything is written and the decoder has exited.
+    /// Waits until everything is written.
     pub(crate) async fn close(&mut self) -> Result<(), WriteError> {
         let mut result = Ok(());
         for track in &mut self.tracks {
@@ -92,25 +87,28 @@ impl Outputs {
                 result = result.and(done.await.unwrap_or(Ok(())));
             }
         }
-        if let Some(decoder) = self.decoder.take() {
-            decoder.close().await;
-        }
+
         result
     }
 
-    /// Name, hash and length of each track so far.
-    pub(crate) fn reports(&self) -> Vec<TrackReport> {
+    /// Name, hash and length so far of each track that was played or is selected.
+    pub(crate) fn reports(&self, selected: &[usize]) -> Vec<TrackReport> {
         let report = |track: &TrackOutput| TrackReport {
             name: track.name.clone(),
             sha256: track.hasher.clone().finish().to_string(),
             bytes: track.bytes,
         };
-        self.tracks.iter().map(report).collect()
+        self.tracks
+            .iter()
+            .enumerate()
+            .filter(|(no, track)| track.is_fed || selected.contains(no))
+            .map(|(_, track)| report(track))
+            .collect()
     }
 
     /// Checks the whole output of each track against the manifest.
-    pub(crate) fn verify_tracks(&self, tracks: &[Track]) -> Result<(), Failure> {
-        for (output, track) in self.tracks.iter().zip(tracks) {
+    pub(crate) fn verify_tracks(&self, player: &Player) -> Result<(), Failure> {
+        for (output, track) in player.selected().map(|no| (&self.tracks[no], player.track(no))) {
             let played: Hash = output.hasher.clone().finish();
             if played != track.sha256 {
                 let what = format!("track {} does not match the hash in its manifest", track.name);

@@ -14,11 +14,11 @@ use vs_core::{
 };
 use vsplay_core::{
     report::{Report, ms, rounded},
-    snapshot::{NodeView, PlaybackSnapshot, PlaybackState},
+    snapshot::{NodeView, PlaybackState},
 };
 
-use super::outputs::write_failure;
-use crate::args::is_stdout;
+use super::{engine::Engine, outputs::write_failure};
+use crate::options::is_stdout;
 
 /// Writes the report as JSON.
 pub(crate) fn write_report(path: &Path, report: &Report) -> Result<(), Failure> {
@@ -36,7 +36,7 @@ pub(crate) fn write_report(path: &Path, report: &Report) -> Result<(), Failure> 
 
 /// One line of `--status-json`.
 #[derive(Serialize)]
-struct Status {
+pub(crate) struct Status {
     state: PlaybackState,
     position_ms: u64,
     duration_ms: u64,
@@ -49,6 +49,13 @@ struct Status {
     failovers: u64,
     bytes_fetched: u64,
     nodes: Vec<NodeStatus>,
+    video: String,
+    speed: f64,
+    /// The tracks that are being fetched.
+    tracks: Vec<String>,
+    hedges: u64,
+    switches: u64,
+    spilled_bytes: u64,
 }
 
 #[derive(Serialize)]
@@ -59,8 +66,9 @@ struct NodeStatus {
     chunks: u64,
 }
 
-impl From<PlaybackSnapshot> for Status {
-    fn from(snapshot: PlaybackSnapshot) -> Self {
+impl From<&Engine> for Status {
+    fn from(engine: &Engine) -> Self {
+        let snapshot = engine.snapshot();
         let node = |node: &NodeView| NodeStatus {
             id: node.id.to_string(),
             score: rounded(node.score),
@@ -80,6 +88,12 @@ impl From<PlaybackSnapshot> for Status {
             failovers: snapshot.failovers,
             bytes_fetched: snapshot.bytes_fetched,
             nodes: snapshot.nodes.iter().map(node).collect(),
+            video: engine.manifest.id.to_string(),
+            speed: snapshot.speed,
+            tracks: engine.player.selected().map(|track| engine.tracks[track].name.clone()).collect(),
+            hedges: snapshot.hedges,
+            switches: snapshot.switches,
+            spilled_bytes: engine.spilled_bytes(),
         }
     }
 }
@@ -101,8 +115,8 @@ impl StatusFile {
     }
 
     /// Writes one line. False when the reader is gone.
-    pub(crate) fn write(&mut self, snapshot: PlaybackSnapshot) -> Result<bool, Failure> {
-        let mut line = serde_json::to_vec(&Status::from(snapshot)).unwrap_or_default();
+    pub(crate) fn write(&mut self, engine: &Engine) -> Result<bool, Failure> {
+        let mut line = serde_json::to_vec(&Status::from(engine)).unwrap_or_default();
         line.push(b'\n');
         let written = match &mut self.file {
             Some(file) => file.write_all(&line),

@@ -25,7 +25,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsplay_core::{
     event::{ChunkIndex, Event, FetchFailure, FetchId, Generation},
-    settings::STALL_TIMEOUT_LAST_NODE,
+    settings::{PING_TIMEOUT, STALL_TIMEOUT_LAST_NODE},
 };
 
 /// What tasks report to the engine.
@@ -68,7 +68,7 @@ pub(crate) type EventSender = mpsc::Sender<EngineEvent>;
 
 /// The core cancels stalled transfers sooner; this is only a safeguard.
 const STALL_TIMEOUT: Duration = STALL_TIMEOUT_LAST_NODE.saturating_mul(2);
-const PING_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// A transfer reports progress at most this often.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(20);
 /// How often the placement and the addresses of nodes are refreshed.

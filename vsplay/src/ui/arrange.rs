@@ -1,9 +1,8 @@
 //! The layout of the panes for any terminal size.
 
-use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::layout::{Constraint, Layout, Margin, Rect};
 
 use super::scene::{Pane, View};
-use crate::decode::frame::Size;
 
 /// On a smaller screen only one line is shown.
 const COLUMNS_MIN: u16 = 60;
@@ -17,6 +16,11 @@ const NODE_ROWS_MAX: u16 = 6;
 /// Rows of the bottom panes: room for 5 members of the consensus, or 3, and the frame.
 const BOTTOM_ROWS_FULL: u16 = 7;
 const BOTTOM_ROWS: u16 = 5;
+/// On a larger screen the rest of the width is for the picture, and the rest of the height beside it for the log.
+const SIDE_COLUMNS_MAX: u16 = 64;
+const THROUGHPUT_ROWS_MAX: u16 = 9;
+const LOG_ROWS_MIN: u16 = 5;
+const SUBTITLE_ROWS: u16 = 2;
 
 /// The areas of one screen; a pane without an area is not shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -73,7 +77,11 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     let [top, middle, bottom] =
         Layout::vertical([Constraint::Fill(1), Constraint::Length(node_rows), Constraint::Length(bottom_rows)])
             .areas(body);
-    let [left, right] = Layout::horizontal([Constraint::Percentage(54), Constraint::Fill(1)]).areas(top);
+    let [left, right] = Layout::horizontal([
+        Constraint::Fill(1),
+        Constraint::Length((top.width.saturating_mul(46) / 100).min(SIDE_COLUMNS_MAX)),
+    ])
+    .areas(top);
     areas.video = Some(left);
     areas.nodes = Some(middle);
     if full {
@@ -81,7 +89,10 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
         let [downloads, consensus] =
             Layout::horizontal([Constraint::Percentage(50), Constraint::Fill(1)]).areas(bottom);
         areas.buffer = Some(buffer);
-        areas.throughput = Some(throughput);
+        let [upper, log] =
+            Layout::vertical([Constraint::Length(THROUGHPUT_ROWS_MAX), Constraint::Fill(1)]).areas(throughput);
+        areas.log = Some(log).filter(|log| log.height >= LOG_ROWS_MIN);
+        areas.throughput = Some(if areas.log.is_some() { upper } else { throughput });
         areas.downloads = Some(downloads);
         areas.consensus = Some(consensus);
     } else {
@@ -92,10 +103,10 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     areas
 }
 
-/// The size of the video pane inside its frame; zero if it is not shown.
-pub(crate) fn video_size(areas: &Areas) -> Size {
-    let inner = |area: Rect| Size { columns: area.width.saturating_sub(2), rows: area.height.saturating_sub(2) };
-    areas.video.map(inner).unwrap_or_default()
+/// The inside of the video pane: for the picture, and for subtitles.
+pub(crate) fn split_video(pane: Rect, has_subtitles: bool) -> (Rect, Rect) {
+    let rows = Constraint::Length(if has_subtitles { SUBTITLE_ROWS } else { 0 });
+    Layout::vertical([Constraint::Fill(1), rows]).areas(pane.inner(Margin::new(1, 1))).into()
 }
 
 #[cfg(test)]

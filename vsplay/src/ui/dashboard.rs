@@ -1,361 +1,349 @@
-//! Playback in a terminal: one loop for the engine, the keys and the screen.
-//!
-//! A slow terminal never delays playback, because scenes are dropped while the painter is busy. Playback does not
-//! depend on the cluster status that is shown either.
+//! Playback in a terminal: turns keys into controls, and the state of the engine into scenes.
 
 use std::{
-    collections::{HashMap, VecDeque},
-    ops::ControlFlow,
-    path::PathBuf,
+    sync::Arc,
     time::{Duration, Instant},
 };
 
-use crossterm::event::{Event as TerminalEvent, EventStream};
-use futures::StreamExt;
+use crossterm::event::KeyEvent;
 use ratatui::layout::Rect;
-use tokio::{
-    sync::watch,
-    time::{MissedTickBehavior, interval},
-};
-use vs_client::{
-    cli::{self, ClientConfig},
-    connect::{FailoverClient, follow::watch_cluster},
-};
+use tokio::signal::unix::{Signal, SignalKind, signal};
+use vs_client::cli::ClientConfig;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    id::NodeId,
-    manifest::{Track, TrackKind},
+    manifest::TrackKind,
+    media::picture::Picture,
     text::sanitize,
 };
-use vs_wire::v1::{ClusterState, NodeInfo};
-use vsplay_core::{event::Event, snapshot::PlaybackState};
+use vsplay_core::{event::Event, picture::Frame, report::ms};
 
 use super::{
-    arrange::{layout_panes, video_size},
+    arrange::{layout_panes, split_video},
     keys::{self, Command},
-    painter::{PaintResult, Painter},
-    scene::{Consensus, NodeFacts, Scene, VideoContent, View},
+    painter::Painter,
+    picture::{CELL_PIXELS, PictureArea, mode_name},
+    scene::{Scene, VideoContent, View},
 };
 use crate::{
-    args::Options,
-    decode::{
-        Decoder,
-        ffmpeg::find_ffmpeg,
-        frame::{Palette, Size},
-    },
+    decode::ffmpeg::find_ffmpeg,
+    options::{Options, PlayerKind, VideoMode},
     playback::{
+        control::{Control, choices},
         engine::Engine,
-        report::{StatusFile, write_report},
+        monitor::Monitor,
+        report::write_report,
+    },
+    terminal::{
+        detect::{Abilities, detect},
+        line::Terminal,
     },
 };
 
-/// Interval of video frames, and of everything else on the screen.
-const FRAME_INTERVAL: Duration = Duration::from_millis(33);
+/// How often all but the picture is drawn.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
-const SECOND: Duration = Duration::from_secs(1);
-/// Seconds of throughput that are kept.
-const HISTORY_MAX: usize = 120;
 /// How long a message replaces the keys in the footer.
 const MESSAGE_TIME: Duration = Duration::from_secs(4);
+const SPEED_STEPS: [f64; 9] = [0.25, 0.5, 0.75, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0];
 
-/// The latest cluster status, and when it arrived.
-type LatestStatus = Option<(Instant, ClusterState)>;
-
-/// Receives the cluster status until the receiver is dropped.
-fn watch_status(cluster: FailoverClient) -> watch::Receiver<LatestStatus> {
-    let (latest, receiver) = watch::channel(None);
-    tokio::spawn(async move {
-        watch_cluster(&cluster, |update| {
-            if let Ok(state) = update {
-                latest.send_replace(Some((Instant::now(), state)));
-            }
-            if latest.is_closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        })
-        .await;
-    });
-    receiver
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Input {
+    Key(KeyEvent),
+    Resized,
+    Gone,
 }
 
-/// Plays to the end, or until the user quits.
-pub(crate) async fn run(mut engine: Engine, options: &Options, connection: &ClientConfig) -> Result<Exit, Failure> {
-    let status = options.status_json.as_deref().map(StatusFile::open).transpose()?;
-    let color = connection.color.value.applies_to(&std::io::stdout());
-    // crossterm reads NO_COLOR by itself, and `--color always` overrules that
-    crossterm::style::force_color_output(color);
-    let painter = Painter::open().map_err(|error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error))?;
-    let cluster = watch_status(engine.cluster.clone());
-    let palette = Palette::of_terminal(color);
-    let mut dashboard = Dashboard::new(&mut engine, options, connection, palette, painter, cluster, status);
-    let played = dashboard.play(&mut engine).await;
-    dashboard.painter.close();
-    let ended = engine.close().await;
-    if let Some(path) = &options.report {
-        write_report(path, &engine.report())?;
-    }
-    let exit = played?;
-    ended?;
-    Ok(exit)
+#[derive(Debug)]
+pub(crate) enum Reaction {
+    Control(Control),
+    Exit(Exit),
 }
 
-struct Dashboard {
+#[derive(Debug)]
+pub(crate) struct Dashboard {
+    // dropped in this order: nothing is drawn on a restored terminal
     painter: Painter,
-    cluster: watch::Receiver<LatestStatus>,
-    status: Option<StatusFile>,
-    report: Option<PathBuf>,
+    terminal: Terminal,
+    resized: Signal,
+    hung_up: Signal,
+    aborted: Signal,
+    options: Arc<Options>,
+    abilities: Abilities,
+    /// What the user chose.
+    mode: VideoMode,
     context: String,
-    quality: String,
-    /// Why there is no video, if so.
-    no_video: Option<String>,
-    ping_interval: Duration,
-    palette: Palette,
+    has_ffmpeg: bool,
     view: View,
+    /// In the order of ids.
+    marked_node: usize,
     screen: Rect,
-    history: VecDeque<u64>,
-    counted_bytes: u64,
+    picture: Option<PictureArea>,
+    has_frame: bool,
+    subtitles: Option<Vec<String>>,
     message: Option<(Instant, String)>,
+    /// None after input.
     drawn: Option<Instant>,
-    exit: Exit,
 }
 
 impl Dashboard {
-    fn new(
-        engine: &mut Engine,
-        options: &Options,
-        connection: &ClientConfig,
-        palette: Palette,
-        painter: Painter,
-        cluster: watch::Receiver<LatestStatus>,
-        status: Option<StatusFile>,
-    ) -> Self {
-        let (columns, rows) = crossterm::terminal::size().unwrap_or_default();
-        let mut dashboard = Self {
-            painter,
-            cluster,
-            status,
-            report: options.report.clone(),
-            context: context(connection, &engine.cluster.addr()),
-            quality: quality(&engine.tracks, options.tracks.quality.is_none()),
-            no_video: no_video(&engine.tracks, palette, options),
-            ping_interval: options.settings.ping_interval,
-            palette,
+    pub(crate) fn open(options: Arc<Options>, connection: &ClientConfig, engine: &Engine) -> Result<Self, Failure> {
+        let failed = |error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error);
+        let has_color = connection.color.value.applies_to(&std::io::stdout());
+        // crossterm reads NO_COLOR by itself, and `--color always` overrules that
+        crossterm::style::force_color_output(has_color);
+        let [resized, hung_up, aborted] = [SignalKind::window_change(), SignalKind::hangup(), SignalKind::quit()]
+            .map(|kind| signal(kind).map_err(failed));
+        let (terminal, line) = Terminal::open().map_err(failed)?;
+        Ok(Self {
+            abilities: detect(
+                |name| std::env::var(name).ok(),
+                has_color,
+                terminal.has_sixel() && cell_pixels().is_some(),
+            ),
+            painter: Painter::start(line).map_err(failed)?,
+            terminal,
+            resized: resized?,
+            hung_up: hung_up?,
+            aborted: aborted?,
+            mode: options.mode,
+            options,
+            context: sanitize(
+                &connection.context_name().map_or_else(|| engine.cluster.addr(), |name| format!("ctx {name}")),
+            ),
+            has_ffmpeg: find_ffmpeg().is_some(),
             view: View::default(),
-            screen: Rect::new(0, 0, columns, rows),
-            history: VecDeque::new(),
-            counted_bytes: 0,
+            marked_node: 0,
+            screen: screen(),
+            picture: None,
+            has_frame: false,
+            subtitles: None,
             message: None,
             drawn: None,
-            exit: Exit::Ok,
-        };
-        if dashboard.no_video.is_none() {
-            let init = engine.tracks[0].init.clone();
-            engine.outputs.decoder = Some(Decoder::new(init, palette, dashboard.video_size(engine)));
-        }
-        dashboard.log_limitations(engine, options);
-        dashboard
+        })
     }
 
-    fn log_limitations(&mut self, engine: &mut Engine, options: &Options) {
-        engine.add_log_line("silent: this release plays no sound".to_owned());
-        if options.tracks.subs.is_some() {
-            engine.add_log_line("subtitles are downloaded but not displayed in this release".to_owned());
+    /// Before the first event of a video, so that its first quality fits the screen.
+    pub(crate) fn begin(&mut self, engine: &mut Engine) {
+        (self.has_frame, self.drawn) = (false, None);
+        self.place_picture(engine);
+    }
+
+    /// Cancel-safe.
+    pub(crate) async fn next_input(&mut self) -> Input {
+        if self.painter.has_failed() {
+            return Input::Gone;
         }
-        if let Some(why) = self.no_video.clone() {
-            engine.add_log_line(format!("no video: {why}"));
+        tokio::select! {
+            key = self.terminal.keys.recv() => key.map_or(Input::Gone, Input::Key),
+            _ = self.resized.recv() => Input::Resized,
+            _ = self.hung_up.recv() => Input::Gone,
+            _ = self.aborted.recv() => Input::Gone,
         }
     }
 
-    fn video_size(&self, engine: &Engine) -> Size {
-        video_size(&layout_panes(self.screen, self.view, engine.node_infos().len()))
-    }
-
-    async fn play(&mut self, engine: &mut Engine) -> Result<Exit, Failure> {
-        let mut input = EventStream::new();
-        let mut stopped = Box::pin(cli::shutdown_signal());
-        let mut frames = interval(FRAME_INTERVAL);
-        frames.set_missed_tick_behavior(MissedTickBehavior::Skip);
-        let mut seconds = interval(SECOND);
-        while !engine.has_ended() {
-            tokio::select! {
-                () = engine.process_next_event() => {}
-                event = input.next() => match event {
-                    Some(Ok(event)) => self.handle_terminal_event(engine, &event),
-                    // The terminal is gone.
-                    Some(Err(_)) | None => engine.dispatch(Event::Quit),
-                },
-                exit = &mut stopped => self.quit_with(engine, exit),
-                _ = frames.tick() => self.redraw(engine),
-                _ = seconds.tick() => self.each_second(engine)?,
+    pub(crate) fn handle(&mut self, engine: &mut Engine, input: Input) -> Option<Reaction> {
+        self.drawn = None;
+        match input {
+            Input::Gone => Some(Reaction::Control(Control::Quit)),
+            Input::Resized => {
+                self.screen = screen();
+                None
             }
-        }
-        Ok(self.exit)
-    }
-
-    fn quit_with(&mut self, engine: &mut Engine, exit: Exit) {
-        self.exit = exit;
-        engine.dispatch(Event::Quit);
-    }
-
-    fn handle_terminal_event(&mut self, engine: &mut Engine, event: &TerminalEvent) {
-        match event {
-            TerminalEvent::Key(key) => {
-                if let Some(command) = keys::command(*key, self.view) {
-                    self.run_command(engine, command);
-                }
-            }
-            TerminalEvent::Resize(columns, rows) => {
-                self.screen = Rect::new(0, 0, *columns, *rows);
-                self.set_view(engine, self.view);
-            }
-            _ => {}
+            Input::Key(key) => self.run_command(engine, keys::command(key, self.view)?),
         }
     }
 
-    fn run_command(&mut self, engine: &mut Engine, command: Command) {
+    fn run_command(&mut self, engine: &mut Engine, command: Command) -> Option<Reaction> {
+        let player = &engine.player;
+        let control = |control| Some(Reaction::Control(control));
+        let speed = |step: Option<f64>| control(Control::Speed { speed: step? });
         match command {
-            Command::TogglePause if engine.player.is_paused() => engine.dispatch(Event::Resume),
-            Command::TogglePause => engine.dispatch(Event::Pause),
+            Command::TogglePause => return control(if player.is_paused() { Control::Resume } else { Control::Pause }),
             Command::SeekBy(seconds) => {
-                let by = Duration::from_secs(seconds.unsigned_abs());
-                let position = engine.player.position();
-                let to = if seconds < 0 { position.saturating_sub(by) } else { position.saturating_add(by) };
-                engine.dispatch(Event::Seek(to));
+                return control(Control::Seek {
+                    position_ms: ms(player.position()).saturating_add_signed(seconds * 1000),
+                });
             }
-            Command::SeekPercent(percent) => engine.dispatch(Event::Seek(engine.player.end() * percent.into() / 100)),
-            Command::SetView(view) => self.set_view(engine, view),
-            Command::WriteReport => self.write_report(engine),
-            Command::Quit => engine.dispatch(Event::Quit),
-            Command::Interrupt => self.quit_with(engine, Exit::Interrupted),
-        }
-        self.drawn = None;
-    }
-
-    /// Changes the view, and the size of video frames with it.
-    fn set_view(&mut self, engine: &mut Engine, view: View) {
-        self.view = view;
-        self.drawn = None;
-        let (size, position) = (self.video_size(engine), engine.player.position());
-        if let Some(decoder) = &mut engine.outputs.decoder {
-            decoder.resize(size, position);
-        }
-    }
-
-    fn write_report(&mut self, engine: &mut Engine) {
-        let path = self.report.clone().unwrap_or_else(|| format!("vsplay-{}.json", engine.manifest.id.short()).into());
-        let text = match write_report(&path, &engine.report()) {
-            Ok(()) => format!("report written to {}", sanitize(&path.display().to_string())),
-            Err(failure) => sanitize(&failure.to_string()),
-        };
-        engine.add_log_line(text.clone());
-        self.message = Some((Instant::now(), text));
-    }
-
-    fn each_second(&mut self, engine: &mut Engine) -> Result<(), Failure> {
-        let snapshot = engine.player.snapshot(engine.now());
-        let megabits = (snapshot.bytes_fetched - self.counted_bytes) * 8 / 1_000_000;
-        self.counted_bytes = snapshot.bytes_fetched;
-        if self.history.len() == HISTORY_MAX {
-            self.history.pop_front();
-        }
-        self.history.push_back(megabits);
-        if let Some(status) = &mut self.status {
-            status.write(snapshot)?;
-        }
-        Ok(())
-    }
-
-    /// Draws if the video frame changed, or if the last drawing is old enough.
-    fn redraw(&mut self, engine: &mut Engine) {
-        let position = engine.player.position();
-        let changed = engine.outputs.decoder.as_mut().is_some_and(|decoder| decoder.advance_to(position));
-        if !changed && self.drawn.is_some_and(|at| at.elapsed() < REDRAW_INTERVAL) {
-            return;
-        }
-        let scene = self.scene(engine);
-        match self.painter.paint(scene) {
-            PaintResult::Queued => self.drawn = Some(Instant::now()),
-            PaintResult::Busy => {}
-            PaintResult::Closed => self.quit_with(engine, Exit::Failed),
-        }
-    }
-
-    fn scene(&mut self, engine: &Engine) -> Scene {
-        self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
-        let cluster = self.cluster.borrow().clone();
-        let consensus = match cluster {
-            // The state was `age_ms` old when it was sent.
-            Some((at, state)) => {
-                let age = at.elapsed() + Duration::from_millis(state.age_ms.unwrap_or(0));
-                Consensus { age: Some(age), state: Some(state) }
+            Command::SeekPercent(percent) => {
+                return control(Control::Seek { position_ms: ms(player.end()) * u64::from(percent) / 100 });
             }
-            None => Consensus { age: None, state: None },
-        };
-        let facts = |info: &NodeInfo| NodeFacts { zone: sanitize(&info.zone), state: sanitize(&info.state) };
-        let mut nodes: HashMap<_, _> = engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
-        // The cluster status is newer than the node states in the manifest.
-        for info in consensus.state.iter().filter(|_| consensus.is_fresh()).flat_map(|state| &state.nodes) {
-            nodes.entry(NodeId(info.id)).and_modify(|known| known.state = sanitize(&info.state));
+            Command::Faster => return speed(SPEED_STEPS.into_iter().find(|step| *step > player.speed())),
+            Command::Slower => return speed(SPEED_STEPS.into_iter().rfind(|step| *step < player.speed())),
+            Command::NextTrack(kind) => return control(next_track(engine, kind)?),
+            Command::ToggleNode => {
+                let mut nodes = player.node_views(engine.now());
+                nodes.sort_by_key(|node| node.id);
+                let (node, is_excluded) =
+                    nodes.get(self.marked_node).map(|node| (node.id.to_string(), node.excluded_by_user))?;
+                return control(if is_excluded { Control::Include { node } } else { Control::Exclude { node } });
+            }
+            Command::NextVideo => return control(Control::Next),
+            Command::Quit => return control(Control::Quit),
+            Command::Interrupt => return Some(Reaction::Exit(Exit::Interrupted)),
+            Command::MarkNode(by) => {
+                self.marked_node =
+                    self.marked_node.saturating_add_signed(by).min(engine.node_infos().len().saturating_sub(1))
+            }
+            Command::NextMode => {
+                let lower = [VideoMode::Octant, VideoMode::Quadrant, VideoMode::Half, VideoMode::Ascii]
+                    .into_iter()
+                    .find(|mode| *mode > self.mode());
+                let asked = Some(self.options.mode).filter(|mode| *mode != VideoMode::Auto);
+                self.mode = lower
+                    .unwrap_or(asked.unwrap_or(self.abilities.best).min(self.abilities.best).min(VideoMode::Octant));
+                engine.notify(&format!("picture: {}", mode_name(self.mode)));
+            }
+            Command::SetView(view) => self.view = view,
+            Command::WriteReport => {
+                let path = self
+                    .options
+                    .report
+                    .clone()
+                    .unwrap_or_else(|| format!("vsplay-{}.json", engine.manifest.id.short()).into());
+                let written = write_report(&path, &engine.report());
+                engine.notify(
+                    &written.map_or_else(
+                        |failure| failure.to_string(),
+                        |()| format!("report written to {}", path.display()),
+                    ),
+                );
+            }
         }
+        None
+    }
+
+    fn mode(&self) -> VideoMode {
+        match self.mode {
+            VideoMode::Auto if self.painter.is_too_slow_for_images() => self.abilities.best_of_characters,
+            VideoMode::Auto => self.abilities.best,
+            mode => mode,
+        }
+    }
+
+    pub(crate) fn picture_pixels(&self) -> Option<(usize, usize)> {
+        self.picture.map(|area| area.pixels)
+    }
+
+    pub(crate) fn screen_lines(&self) -> u32 {
+        self.picture.and_then(|area| area.pixels.1.try_into().ok()).unwrap_or(u32::MAX)
+    }
+
+    fn place_picture(&mut self, engine: &mut Engine) {
+        let pane = layout_panes(self.screen, self.view, engine.node_infos().len())
+            .video
+            .filter(|_| self.why_no_picture(engine).is_none());
+        let has_subtitles = engine.player.selected_of(TrackKind::Subtitle).is_some();
+        let room = pane.map(|pane| split_video(pane, has_subtitles).0).filter(|room| !room.is_empty());
+        // renditions have the shape of the first track, but for rounding
+        let shape =
+            engine.player.selected_of(TrackKind::Video).filter(|_| !engine.player.adapts_quality()).unwrap_or(0);
+        let picture = Picture::from_init(&engine.tracks[shape].init).unwrap_or_default();
+        self.picture =
+            room.map(|room| PictureArea::fit(self.mode(), picture, room, cell_pixels().unwrap_or(CELL_PIXELS)));
+        if self.picture.is_some() {
+            engine.dispatch(Event::ScreenLines(self.screen_lines()));
+        }
+    }
+
+    fn why_no_picture(&self, engine: &Engine) -> Option<String> {
+        let why = match self.options.player.program() {
+            Some(program) => return Some(format!("playing in {program}")),
+            None if self.options.player == PlayerKind::None => "no picture and no sound (--player none)",
+            None if !self.options.tracks.video => "video is off (--video off)",
+            None if engine.player.selected_of(TrackKind::Video).is_none() => "audio only",
+            None if !self.has_ffmpeg => "ffmpeg is not installed (apt install ffmpeg)",
+            None => return engine.presenter.as_ref()?.video.current()?.error.clone(),
+        };
+        Some(why.to_owned())
+    }
+
+    /// Shows a new frame at once, and the rest when it is due.
+    pub(crate) fn show(&mut self, engine: &mut Engine, monitor: &Monitor, frame: Option<Frame>) {
+        let presenter = engine.presenter.as_ref().filter(|_| engine.player.selected_of(TrackKind::Subtitle).is_some());
+        let subtitles = presenter.map(|presenter| presenter.subtitles.at(engine.player.position()));
+        let is_first_frame = frame.is_some() && !std::mem::replace(&mut self.has_frame, true);
+        let is_due = is_first_frame
+            || subtitles != self.subtitles
+            || self.drawn.is_none_or(|at| at.elapsed() >= REDRAW_INTERVAL);
+        let is_urgent = self.drawn.is_none();
+        if is_due {
+            self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
+            if let Some(notice) = engine.notices.drain(..).next_back() {
+                self.message = Some((Instant::now(), notice));
+            }
+            (self.subtitles, self.drawn) = (subtitles, Some(Instant::now()));
+            self.place_picture(engine);
+        }
+        if is_due || frame.is_some() {
+            self.painter.show(is_due.then(|| self.scene(engine, monitor)), frame, is_urgent);
+        }
+    }
+
+    fn scene(&self, engine: &Engine, monitor: &Monitor) -> Scene {
+        let (consensus, nodes) = monitor.cluster(engine);
+        let text = || VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| "buffering …".to_owned()));
         Scene {
+            screen: self.screen,
             title: sanitize(&engine.manifest.video.title),
             id: engine.manifest.id.short(),
-            quality: self.quality.clone(),
+            quality: quality(engine),
             context: self.context.clone(),
-            snapshot: engine.player.snapshot(engine.now()),
-            video: self.video_content(engine),
+            snapshot: engine.snapshot(),
+            spilled_bytes: engine.spilled_bytes(),
+            video: self.picture.filter(|_| self.has_frame).map_or_else(text, VideoContent::Picture),
+            may_step_down: self.mode == VideoMode::Auto
+                && self.picture.is_some_and(|area| area.mode != self.abilities.best_of_characters),
+            subtitles: self.subtitles.clone(),
             nodes,
-            ping_interval: self.ping_interval,
+            marked_node: self.marked_node,
+            ping_interval: self.options.settings.ping_interval,
             consensus,
-            history: self.history.iter().copied().collect(),
+            history: monitor.history.iter().map(|sample| sample.fetched_bytes).collect(),
             log: engine.log.iter().cloned().collect(),
             message: self.message.as_ref().map(|(_, text)| text.clone()),
             view: self.view,
-            palette: self.palette,
-        }
-    }
-
-    fn video_content(&self, engine: &Engine) -> VideoContent {
-        if let Some(why) = &self.no_video {
-            return VideoContent::Text(why.clone());
-        }
-        let Some(decoder) = &engine.outputs.decoder else { return VideoContent::Text(String::new()) };
-        match (decoder.error(), decoder.current_frame()) {
-            (Some(error), _) => VideoContent::Text(error.to_owned()),
-            (None, Some(frame)) => VideoContent::Frame(frame.clone()),
-            (None, None) if engine.player.state() == PlaybackState::Starting => {
-                VideoContent::Text("buffering …".to_owned())
-            }
-            (None, None) => VideoContent::Text("decoding …".to_owned()),
+            palette: self.abilities.palette,
         }
     }
 }
 
-/// Why this playback has no video, if so.
-fn no_video(tracks: &[Track], palette: Palette, options: &Options) -> Option<String> {
-    let is_video = tracks.first().is_some_and(|track| track.kind == TrackKind::Video);
-    match () {
-        () if !options.tracks.video => Some("video is off (--video off)".to_owned()),
-        () if !is_video => Some("audio only".to_owned()),
-        () if palette == Palette::None => Some("video needs colour output, which is disabled".to_owned()),
-        () if find_ffmpeg().is_none() => Some("ffmpeg is not installed (apt install ffmpeg)".to_owned()),
-        () => None,
-    }
+fn screen() -> Rect {
+    let (columns, rows) = crossterm::terminal::size().unwrap_or_default();
+    Rect::new(0, 0, columns, rows)
 }
 
-/// The quality for the header, as in `720p auto`.
-fn quality(tracks: &[Track], auto: bool) -> String {
-    let Some(track) = tracks.first() else { return String::new() };
-    let how = if auto { "auto".to_owned() } else { sanitize(&track.name) };
+fn cell_pixels() -> Option<(u16, u16)> {
+    let size = crossterm::terminal::window_size().ok()?;
+    size.width
+        .checked_div(size.columns)
+        .zip(size.height.checked_div(size.rows))
+        .filter(|(width, height)| *width > 0 && *height > 0)
+}
+
+fn next_track(engine: &mut Engine, kind: TrackKind) -> Option<Control> {
+    let (names, chosen) = choices(engine, kind);
+    if names.len() < 2 {
+        engine.notify(&format!("no other {} track to choose", kind.as_str()));
+        return None;
+    }
+    let track = names[(chosen + 1) % names.len()].clone();
+    engine.notify(&format!("{}: {track}", kind.as_str()));
+    Some(match kind {
+        TrackKind::Video => Control::Quality { track },
+        TrackKind::Audio => Control::Audio { track },
+        _ => Control::Subs { track },
+    })
+}
+
+/// What is shown, for the header, as in `720p auto`.
+fn quality(engine: &Engine) -> String {
+    let player = &engine.player;
+    let shown = engine.presenter.as_ref().and_then(|presenter| presenter.video.current()).map(|decoder| decoder.index);
+    let track = player.track(shown.or(player.selected_of(TrackKind::Video)).or(player.selected().next()).unwrap_or(0));
+    let how = if player.adapts_quality() { "auto".to_owned() } else { sanitize(&track.name) };
     match track.kind {
         TrackKind::Video if track.height > track.width => format!("{}x{} {how}", track.width, track.height),
-        TrackKind::Video if track.height > 0 => format!("{}p {how}", track.height),
+        TrackKind::Video if track.height > 0 && !how.ends_with('p') => format!("{}p {how}", track.height),
         TrackKind::Video => how,
         kind => format!("{} {}", kind.as_str(), sanitize(&track.name)),
-    }
-}
-
-fn context(connection: &ClientConfig, addr: &str) -> String {
-    match connection.context_name() {
-        Some(name) => format!("ctx {}", sanitize(name)),
-        None => sanitize(addr),
     }
 }

@@ -1,10 +1,10 @@
 //! Draws a scene: header, panes and footer.
 
 use ratatui::{
-    Frame,
+    buffer::Buffer,
     layout::Rect,
     text::{Line, Span},
-    widgets::Paragraph,
+    widgets::{Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 use vs_core::unit::format_hms;
@@ -18,22 +18,21 @@ use super::{
 };
 
 /// Keys shown in the footer.
-const KEYS: &str = " space pause  ←→ seek  0-9 jump  tab panes  ? help  q quit";
+const KEYS: &str = " space pause  ←→ seek  [ ] speed  s subtitles  tab panes  ? help  q quit";
 /// Shortest title, and the title length up to which the context is left out first.
 const TITLE_COLUMNS_MIN: usize = 8;
 const TITLE_COLUMNS: usize = 30;
-const SILENT: &str = "silent: this release plays no sound ";
 
-pub(crate) fn draw(frame: &mut Frame, scene: &Scene) {
+pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     let theme = Theme::of(scene.palette);
-    let screen = frame.area();
+    let screen = cells.area;
     let areas = layout_panes(screen, scene.view, scene.snapshot.nodes.len());
     if is_tiny(screen) {
-        frame.render_widget(Paragraph::new(one_line(scene, theme)), areas.header);
+        Paragraph::new(one_line(scene, theme)).render(areas.header, cells);
         return;
     }
-    frame.render_widget(Paragraph::new(header(scene, theme, screen.width)), areas.header);
-    type DrawPane = fn(&mut Frame, Rect, &Scene, Theme);
+    Paragraph::new(header(scene, theme, screen.width)).render(areas.header, cells);
+    type DrawPane = fn(&mut Buffer, Rect, &Scene, Theme);
     let panes: [(Option<Rect>, DrawPane); 6] = [
         (areas.video, panes::draw_video),
         (areas.buffer, panes::draw_buffer),
@@ -44,15 +43,15 @@ pub(crate) fn draw(frame: &mut Frame, scene: &Scene) {
     ];
     for (area, draw_pane) in panes {
         if let Some(area) = area {
-            draw_pane(frame, area, scene, theme);
+            draw_pane(cells, area, scene, theme);
         }
     }
     if let Some(area) = areas.nodes {
-        panes::draw_nodes(frame, area, scene, theme, areas.downloads_in_nodes);
+        panes::draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
     }
-    footer(frame, areas.footer, scene, theme);
+    footer(cells, areas.footer, scene, theme);
     if scene.view.help {
-        panes::draw_help(frame, screen, theme);
+        panes::draw_help(cells, screen, theme);
     }
 }
 
@@ -60,7 +59,7 @@ fn state(scene: &Scene, theme: Theme) -> Span<'static> {
     let state = scene.snapshot.state;
     let text = state.as_str().to_uppercase();
     match state {
-        PlaybackState::Playing => Span::styled(format!("{text} 1.00x"), theme.good()),
+        PlaybackState::Playing => Span::styled(format!("{text} {:.2}x", scene.snapshot.speed), theme.good()),
         PlaybackState::Paused | PlaybackState::Starting => Span::styled(text, theme.warn()),
         PlaybackState::Rebuffering => Span::styled(text, theme.bad()),
         PlaybackState::Ended => Span::styled(text, theme.dim()),
@@ -105,15 +104,11 @@ fn one_line(scene: &Scene, theme: Theme) -> Line<'static> {
     ])
 }
 
-fn footer(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+fn footer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let left = match &scene.message {
         Some(message) => Line::styled(format!(" {message}"), theme.warn()),
         None => Line::styled(KEYS, theme.dim()),
     };
-    let room = usize::from(area.width).saturating_sub(left.width());
-    frame.render_widget(Paragraph::new(left), area);
-    let right = Line::styled(if room > SILENT.len() { SILENT } else { "silent " }, theme.warn());
-    if room > right.width() {
-        frame.render_widget(Paragraph::new(right.right_aligned()), area);
-    }
+
+    Paragraph::new(left).render(area, cells);
 }

@@ -1,6 +1,7 @@
 //! Maps keys to commands.
 
-use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use vs_core::manifest::TrackKind;
 
 use super::scene::{Pane, View};
 
@@ -9,6 +10,13 @@ pub(crate) enum Command {
     TogglePause,
     SeekBy(i64),
     SeekPercent(u8),
+    Faster,
+    Slower,
+    NextTrack(TrackKind),
+    NextMode,
+    NextVideo,
+    MarkNode(isize),
+    ToggleNode,
     SetView(View),
     WriteReport,
     Quit,
@@ -21,14 +29,19 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("← →", "10 seconds back, forth"),
     ("shift ← →", "60 seconds back, forth"),
     ("0 - 9", "jump to 0% - 90% of the video"),
+    ("[ ]", "slower, faster"),
+    ("a # s", "next quality, sound track, subtitles"),
+    ("m", "next way to draw the picture"),
+    (">", "next video"),
     ("tab", "next pane full screen, then all panes"),
     ("1 - 6", "while one pane is shown: video, buffer, nodes,"),
     ("", "downloads, consensus, log"),
     ("n c l", "nodes, consensus or log full screen"),
+    ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),
     ("w", "write the report now"),
     ("?", "this help"),
     ("esc", "close the help or the pane, otherwise quit"),
-    ("q", "quit"),
+    ("q", "quit; the position is saved"),
 ];
 
 const SHORT_SECONDS: i64 = 10;
@@ -36,10 +49,8 @@ const LONG_SECONDS: i64 = 60;
 
 /// The command of a key in this view.
 pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
-    if key.kind == KeyEventKind::Release {
-        return None;
-    }
     let step = if key.modifiers.contains(KeyModifiers::SHIFT) { LONG_SECONDS } else { SHORT_SECONDS };
+    let shows_nodes = view.zoom == Some(Pane::Nodes);
     let control = key.modifiers.contains(KeyModifiers::CONTROL);
     Some(match key.code {
         KeyCode::Char('c') if control => Command::Interrupt,
@@ -54,6 +65,16 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('n') => toggle(view, Pane::Nodes),
         KeyCode::Char('c') => toggle(view, Pane::Consensus),
         KeyCode::Char('l') => toggle(view, Pane::Log),
+        KeyCode::Char('[') => Command::Slower,
+        KeyCode::Char(']') => Command::Faster,
+        KeyCode::Char('a') => Command::NextTrack(TrackKind::Video),
+        KeyCode::Char('#') => Command::NextTrack(TrackKind::Audio),
+        KeyCode::Char('s') => Command::NextTrack(TrackKind::Subtitle),
+        KeyCode::Char('m') => Command::NextMode,
+        KeyCode::Char('>') => Command::NextVideo,
+        KeyCode::Up if shows_nodes => Command::MarkNode(-1),
+        KeyCode::Down if shows_nodes => Command::MarkNode(1),
+        KeyCode::Char('x') if shows_nodes => Command::ToggleNode,
         KeyCode::Char('w') => Command::WriteReport,
         KeyCode::Char('?') => Command::SetView(View { help: !view.help, ..view }),
         KeyCode::Esc if view.help => Command::SetView(View { help: false, ..view }),

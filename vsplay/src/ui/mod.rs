@@ -7,6 +7,7 @@ pub(crate) mod draw;
 pub(crate) mod keys;
 pub(crate) mod painter;
 pub(crate) mod panes;
+mod picture;
 pub(crate) mod scene;
 #[cfg(test)]
 mod tests;

@@ -1,94 +1,175 @@
-//! The terminal and the thread that draws on it.
-//!
-//! Invariants:
-//! - The terminal is restored on close, on drop, and on a panic of any thread.
-//! - Queuing a scene never blocks: while the painter is busy, scenes are dropped.
+//! The thread that draws. It always takes the latest scene and frame, so a slow terminal never delays playback.
 
 use std::{
     io,
-    sync::mpsc::{self, SyncSender, TrySendError},
+    sync::{Arc, Condvar, Mutex, PoisonError},
     thread::{self, JoinHandle},
     time::{Duration, Instant},
 };
 
-use ratatui::{Terminal, backend::Backend};
+use ratatui::{
+    backend::{Backend, CrosstermBackend},
+    buffer::Buffer,
+};
+use vsplay_core::picture::{Frame, cells::Canvas, images, move_to};
 
-use super::{draw::draw, scene::Scene};
+use super::{
+    draw::draw,
+    picture::{PictureArea, glyphs},
+    scene::Scene,
+};
+use crate::{chunk_store::lock, options::VideoMode, terminal::line::Line};
 
-/// How long closing waits for a blocked terminal.
-const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long closing waits for the last write.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+const CLEAR: &[u8] = b"\x1b[2J";
 
-/// What happened to a scene.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PaintResult {
-    Queued,
-    /// Dropped, because the painter is still drawing.
-    Busy,
-    /// The terminal is gone.
-    Closed,
+#[derive(Debug, Default)]
+struct Mailbox {
+    scene: Option<Scene>,
+    /// The scene answers a key, and is drawn without the picture.
+    is_urgent: bool,
+    frame: Option<Frame>,
+    is_closed: bool,
+    /// From the painter.
+    is_too_slow_for_images: bool,
 }
 
 #[derive(Debug)]
-pub(crate) struct Painter {
-    scenes: Option<SyncSender<Box<Scene>>>,
-    thread: Option<JoinHandle<()>>,
+pub(super) struct Painter {
+    shared: Arc<(Mutex<Mailbox>, Condvar)>,
+    thread: JoinHandle<io::Result<()>>,
 }
 
 impl Painter {
-    /// Switches the terminal to the dashboard.
-    pub(crate) fn open() -> io::Result<Self> {
-        let mut terminal = ratatui::try_init()?;
-        let (scenes, queue) = mpsc::sync_channel::<Box<Scene>>(1);
-        let thread = thread::Builder::new().name("painter".to_owned()).spawn(move || {
-            while let Ok(scene) = queue.recv() {
-                if paint(&mut terminal, &scene).is_err() {
-                    return;
-                }
-            }
-        });
-        match thread {
-            Ok(thread) => Ok(Self { scenes: Some(scenes), thread: Some(thread) }),
-            Err(error) => {
-                ratatui::restore();
-                Err(error)
-            }
-        }
+    pub(super) fn start(line: Line) -> io::Result<Self> {
+        let shared: Arc<(Mutex<Mailbox>, Condvar)> = Arc::default();
+        let own = shared.clone();
+        Ok(Self {
+            shared,
+            thread: thread::Builder::new().name("painter".to_owned()).spawn(move || paint(line, &own.0, &own.1))?,
+        })
     }
 
-    /// Queues a scene.
-    pub(crate) fn paint(&self, scene: Scene) -> PaintResult {
-        let Some(scenes) = &self.scenes else { return PaintResult::Closed };
-        match scenes.try_send(Box::new(scene)) {
-            Ok(()) => PaintResult::Queued,
-            Err(TrySendError::Full(_)) => PaintResult::Busy,
-            Err(TrySendError::Disconnected(_)) => PaintResult::Closed,
-        }
+    pub(super) fn show(&self, scene: Option<Scene>, frame: Option<Frame>, is_urgent: bool) {
+        let mut mailbox = lock(&self.shared.0);
+        mailbox.scene = scene.or(mailbox.scene.take());
+        mailbox.frame = frame.or(mailbox.frame.take());
+        mailbox.is_urgent |= is_urgent;
+        self.shared.1.notify_one();
     }
 
-    /// Restores the terminal.
-    pub(crate) fn close(&mut self) {
-        self.scenes = None;
-        let Some(thread) = self.thread.take() else { return };
-        let began = Instant::now();
-        while !thread.is_finished() && began.elapsed() < CLOSE_TIMEOUT {
-            thread::sleep(Duration::from_millis(5));
-        }
-        if thread.is_finished() {
-            ratatui::restore();
-        } else {
-            // The terminal is blocked: writing the restore sequence would block too.
-            let _ = crossterm::terminal::disable_raw_mode();
-        }
+    pub(super) fn is_too_slow_for_images(&self) -> bool {
+        lock(&self.shared.0).is_too_slow_for_images
+    }
+
+    /// The terminal takes no more output.
+    pub(super) fn has_failed(&self) -> bool {
+        self.thread.is_finished()
     }
 }
 
 impl Drop for Painter {
     fn drop(&mut self) {
-        self.close();
+        lock(&self.shared.0).is_closed = true;
+        self.shared.1.notify_one();
+        let began = Instant::now();
+        while !self.thread.is_finished() && began.elapsed() < CLOSE_TIMEOUT {
+            thread::sleep(Duration::from_millis(5));
+        }
     }
 }
 
-/// Draws one scene. `Terminal::clear` must not be used: it queries the cursor position, and the answer arrives as keys.
-pub(crate) fn paint<B: Backend>(terminal: &mut Terminal<B>, scene: &Scene) -> Result<(), B::Error> {
-    terminal.draw(|frame| draw(frame, scene)).map(|_| ())
+fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Result<()> {
+    let (mut screen, mut out) = (Screen::default(), Vec::new());
+    loop {
+        let is_idle =
+            |mail: &mut Mailbox| mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && !screen.is_behind;
+        let mail = {
+            let mut mailbox = changed.wait_while(lock(mailbox), is_idle).unwrap_or_else(PoisonError::into_inner);
+            let empty = Mailbox { is_too_slow_for_images: mailbox.is_too_slow_for_images, ..Mailbox::default() };
+            std::mem::replace(&mut *mailbox, empty)
+        };
+        out.clear();
+        if mail.is_closed {
+            screen.delete_image(&mut out);
+            return if out.is_empty() { Ok(()) } else { line.write(&out) };
+        }
+        if mail.frame.is_some() && mail.frame != screen.frame {
+            (screen.frame, screen.is_behind) = (mail.frame, true);
+        }
+        if let Some(scene) = mail.scene {
+            screen.draw_text(&scene, &mut out)?;
+        }
+        let waits_for_characters = mail.is_too_slow_for_images && screen.may_step_down;
+        if screen.is_behind && !mail.is_urgent {
+            screen.is_behind =
+                !waits_for_characters && !screen.draw_picture(line.budget_bytes().saturating_sub(out.len()), &mut out);
+        }
+        if !out.is_empty() {
+            line.write(&out)?;
+            lock(mailbox).is_too_slow_for_images |= line.is_too_slow_for_images();
+        }
+    }
+}
+
+/// What the terminal shows. For ratatui the area of the picture stays blank.
+#[derive(Debug, Default)]
+struct Screen {
+    text: Buffer,
+    area: Option<PictureArea>,
+    canvas: Option<Canvas>,
+    frame: Option<Frame>,
+    /// Not all of the frame is shown.
+    is_behind: bool,
+    may_step_down: bool,
+}
+
+impl Screen {
+    fn draw_text(&mut self, scene: &Scene, out: &mut Vec<u8>) -> io::Result<()> {
+        let area = scene.picture();
+        if self.text.area != scene.screen || (self.area.is_some() && self.area != area) {
+            self.delete_image(out);
+            out.extend_from_slice(CLEAR);
+            (self.text, self.area) = (Buffer::empty(scene.screen), None);
+        }
+        if self.area != area {
+            (self.area, self.is_behind) = (area, true);
+            self.canvas = area.and_then(|area| Some(Canvas::new(glyphs(area.mode)?, scene.palette, origin(area))));
+        }
+        self.may_step_down = scene.may_step_down;
+        let mut text = Buffer::empty(scene.screen);
+        draw(&mut text, scene);
+        let changes = self.text.diff(&text);
+        if !changes.is_empty() {
+            CrosstermBackend::new(out).draw(changes.into_iter())?;
+        }
+        self.text = text;
+        Ok(())
+    }
+
+    /// False if some of it is left to draw.
+    fn draw_picture(&mut self, bytes_max: usize, out: &mut Vec<u8>) -> bool {
+        let fits = |(area, frame): &(PictureArea, &Frame)| area.pixels == (frame.width, frame.height());
+        let Some((area, frame)) = self.area.zip(self.frame.as_ref()).filter(fits) else { return true };
+        if let Some(canvas) = &mut self.canvas {
+            return canvas.draw(frame, bytes_max, out);
+        }
+        move_to(out, origin(area));
+        match area.mode {
+            VideoMode::Kitty => images::kitty(frame, area.cells.width, area.cells.height, out),
+            _ => images::sixel(frame, out),
+        }
+        true
+    }
+
+    fn delete_image(&self, out: &mut Vec<u8>) {
+        if self.area.is_some_and(|area| area.mode == VideoMode::Kitty) {
+            out.extend_from_slice(images::KITTY_DELETE);
+        }
+    }
+}
+
+fn origin(area: PictureArea) -> (usize, usize) {
+    (area.cells.x.into(), area.cells.y.into())
 }

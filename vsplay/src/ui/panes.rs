@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ratatui::{
-    Frame,
+    buffer::Buffer,
     layout::{Constraint, Flex, Layout, Rect},
     style::Style,
-    text::{Line, Span},
-    widgets::{Clear, Paragraph, RenderDirection, Sparkline, Wrap},
+    text::{Line, Span, Text},
+    widgets::{Clear, Paragraph, RenderDirection, Sparkline, Widget, Wrap},
 };
 use vs_core::{
     id::NodeId,
@@ -18,13 +18,14 @@ use vs_wire::v1::Member;
 use vsplay_core::snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState};
 
 use super::{
+    arrange::split_video,
     keys::HELP,
-    scene::{Scene, VideoContent},
+    picture::mode_name,
+    scene::{Pane, Scene, VideoContent},
     theme::{Theme, bar, truncate},
 };
-use crate::decode::frame::VideoFrame;
 
-pub(crate) fn draw_buffer(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+pub(crate) fn draw_buffer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let snapshot = &scene.snapshot;
     let part = snapshot.ahead.as_secs_f64() / snapshot.target_buffer.as_secs_f64().max(1e-3);
     let block = theme.frame("Buffer", health(snapshot, part, theme));
@@ -42,7 +43,10 @@ pub(crate) fn draw_buffer(frame: &mut Frame, area: Rect, scene: &Scene, theme: T
     lines.push(chunk_legend(scene, theme));
     let bytes = human_bytes;
     let (held, memory) = (bytes(snapshot.held_bytes), bytes(snapshot.memory_bytes_max));
-    lines.push(Line::from(format!(" held {held} of {memory}")));
+    lines.push(Line::from(match scene.spilled_bytes {
+        0 => format!(" held {held} of {memory}"),
+        spilled => format!(" held {held}, on disk {}", bytes(spilled)),
+    }));
     lines.push(Line::from(format!(
         " stalls {} ({} ms) · low water {} s",
         snapshot.rebuffer_count,
@@ -51,7 +55,7 @@ pub(crate) fn draw_buffer(frame: &mut Frame, area: Rect, scene: &Scene, theme: T
     )));
     let (fetched, wasted) = (bytes(snapshot.bytes_fetched), bytes(snapshot.bytes_wasted));
     lines.push(Line::from(format!(" fetched {fetched}, wasted {wasted}")));
-    frame.render_widget(Paragraph::new(lines).block(block), area);
+    Paragraph::new(lines).block(block).render(area, cells);
 }
 
 /// Whether the rest of the video is buffered.
@@ -129,12 +133,12 @@ fn digit(at: usize) -> String {
 /// From here on heartbeats are shown in seconds.
 const HEARTBEAT_SECONDS_FROM_MS: u64 = 10_000;
 
-pub(crate) fn draw_consensus(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let consensus = &scene.consensus;
     let Some(state) = &consensus.state else {
         let text = " waiting for the cluster status; playback does not need it";
         let block = theme.frame("Consensus", "");
-        frame.render_widget(Paragraph::new(text).style(theme.dim()).wrap(Wrap { trim: false }).block(block), area);
+        Paragraph::new(text).style(theme.dim()).wrap(Wrap { trim: false }).block(block).render(area, cells);
         return;
     };
     let summary = match consensus.age.filter(|_| !consensus.is_fresh()) {
@@ -154,7 +158,7 @@ pub(crate) fn draw_consensus(frame: &mut Frame, area: Rect, scene: &Scene, theme
         };
         rows.push(Line::styled(format!(" elected {} ago{seen}", human_duration(since)), theme.dim()));
     }
-    frame.render_widget(Paragraph::new(rows).block(theme.frame("Consensus", summary)), area);
+    Paragraph::new(rows).block(theme.frame("Consensus", summary)).render(area, cells);
 }
 
 fn member_row<'a>(member: &Member, theme: Theme) -> Line<'a> {
@@ -186,14 +190,20 @@ fn heartbeat(ms: Option<u64>) -> String {
     }
 }
 
-pub(crate) fn draw_downloads(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+pub(crate) fn draw_downloads(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let snapshot = &scene.snapshot;
-    let summary =
-        format!("{}/{} in flight · failovers {}", snapshot.in_flight, snapshot.concurrency, snapshot.failovers);
+    let summary = download_counts(snapshot);
     let block = theme.frame("Downloads", Line::styled(summary, theme.dim()));
     let inner = block.inner(area);
     let rows = snapshot.downloads.iter().take(inner.height.into()).map(|fetch| download_row(fetch, inner.width, theme));
-    frame.render_widget(Paragraph::new(rows.collect::<Vec<_>>()).block(block), area);
+    Paragraph::new(rows.collect::<Vec<_>>()).block(block).render(area, cells);
+}
+
+fn download_counts(snapshot: &PlaybackSnapshot) -> String {
+    format!(
+        "{}/{} · failovers {} hedges {}",
+        snapshot.in_flight, snapshot.concurrency, snapshot.failovers, snapshot.hedges
+    )
 }
 
 fn download_row<'a>(fetch: &Download, width: u16, theme: Theme) -> Line<'a> {
@@ -213,18 +223,18 @@ fn download_row<'a>(fetch: &Download, width: u16, theme: Theme) -> Line<'a> {
 
 const HELP_COLUMNS: u16 = 62;
 
-pub(crate) fn draw_help(frame: &mut Frame, screen: Rect, theme: Theme) {
+pub(crate) fn draw_help(cells: &mut Buffer, screen: Rect, theme: Theme) {
     let rows = u16::try_from(HELP.len()).unwrap_or(u16::MAX).saturating_add(2);
     let area = screen.centered(Constraint::Length(HELP_COLUMNS), Constraint::Length(rows));
     let line = |(key, what): &(&'static str, &'static str)| {
         Line::from(vec![Span::styled(format!(" {key:<11}"), theme.strong()), Span::raw(*what)])
     };
     let lines: Vec<_> = HELP.iter().map(line).collect();
-    frame.render_widget(Clear, area);
-    frame.render_widget(Paragraph::new(lines).block(theme.frame("Keys", "")), area);
+    Clear.render(area, cells);
+    Paragraph::new(lines).block(theme.frame("Keys", "")).render(area, cells);
 }
 
-pub(crate) fn draw_log(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let block = theme.frame("Log", "");
     let rows = usize::from(block.inner(area).height);
     let skipped = scene.log.len().saturating_sub(rows);
@@ -232,23 +242,35 @@ pub(crate) fn draw_log(frame: &mut Frame, area: Rect, scene: &Scene, theme: Them
         Line::from(vec![Span::styled(format!(" {}  ", format_hms(*at)), theme.dim()), Span::raw(text.clone())])
     };
     let lines: Vec<_> = scene.log.iter().skip(skipped).map(line).collect();
-    frame.render_widget(Paragraph::new(lines).block(block), area);
+    Paragraph::new(lines).block(block).render(area, cells);
 }
 
 const NODES_TITLE: &str = "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)";
 
-pub(crate) fn draw_nodes(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme, with_downloads: bool) {
+pub(crate) fn draw_nodes(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme, with_downloads: bool) {
+    let is_alone = scene.view.zoom == Some(Pane::Nodes);
     let summary = if with_downloads {
-        let snapshot = &scene.snapshot;
-        format!("{}/{} failovers {}", snapshot.in_flight, snapshot.concurrency, snapshot.failovers)
+        download_counts(&scene.snapshot)
+    } else if is_alone {
+        "↑↓ mark, x exclude".to_owned()
     } else {
         format!("ping {} s", scene.ping_interval.as_secs_f64())
     };
     let name =
         if usize::from(area.width) > NODES_TITLE.chars().count() + summary.len() + 8 { NODES_TITLE } else { "Nodes" };
     let block = theme.frame(name, Line::styled(summary, theme.dim()));
-    let rows = scene.snapshot.nodes.iter().map(|node| node_row(scene, node, theme, with_downloads));
-    frame.render_widget(Paragraph::new(rows.collect::<Vec<_>>()).block(block), area);
+    let mut nodes: Vec<_> = scene.snapshot.nodes.iter().collect();
+    let marked = is_alone.then_some(scene.marked_node);
+    if is_alone {
+        nodes.sort_by_key(|node| node.id);
+    }
+    let hidden = marked.map_or(0, |marked| (marked + 1).saturating_sub(block.inner(area).height.into()));
+    let rows = nodes.into_iter().enumerate().skip(hidden).map(|(at, node)| {
+        let mut row = node_row(scene, node, theme, with_downloads);
+        row.spans.insert(0, Span::raw(if marked == Some(at) { "▶" } else { " " }));
+        row
+    });
+    Paragraph::new(rows.collect::<Vec<_>>()).block(block).render(area, cells);
 }
 
 fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bool) -> Line<'a> {
@@ -260,7 +282,7 @@ fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bo
         _ => theme.warn(),
     };
     let mut line = Line::from(vec![
-        Span::styled(format!(" {:<4}", node.id.to_string()), theme.strong()),
+        Span::styled(format!("{:<4}", node.id.to_string()), theme.strong()),
         Span::styled(format!("{:<8}", truncate(&facts.zone, 7)), theme.dim()),
         Span::styled(format!("{state:<9}"), style),
         Span::raw(format!("{:>8.2} {:>6.1} ms  ", node.score, node.latency_ms)),
@@ -292,7 +314,7 @@ fn download_progress(scene: &Scene, node: &NodeView) -> String {
     if texts.is_empty() { format!("{:>5} chunks", node.chunks) } else { format!("↓ {}", texts.join(" ")) }
 }
 
-pub(crate) fn draw_throughput(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
+pub(crate) fn draw_throughput(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let now = format!("{:.1} Mbit/s", scene.snapshot.throughput_mbps);
     let block = theme.frame("Throughput", Line::styled(now, theme.good()));
     let latest_first: Vec<u64> = scene.history.iter().rev().copied().collect();
@@ -301,35 +323,22 @@ pub(crate) fn draw_throughput(frame: &mut Frame, area: Rect, scene: &Scene, them
         .data(latest_first)
         .direction(RenderDirection::RightToLeft)
         .style(theme.accent());
-    frame.render_widget(line, area);
+    line.render(area, cells);
 }
 
-const UPPER_HALF: &str = "▀";
-
-pub(crate) fn draw_video(frame: &mut Frame, area: Rect, scene: &Scene, theme: Theme) {
-    let how = if matches!(scene.video, VideoContent::Frame(_)) { "half-block" } else { "" };
-    let block = theme.frame("Video", Line::styled(how, theme.dim()));
-    let inner = block.inner(area);
-    frame.render_widget(block, area);
-    match &scene.video {
-        VideoContent::Frame(video) => draw_video_frame(frame, inner, video),
-        VideoContent::Text(text) => {
-            let [middle] = Layout::vertical([Constraint::Length(3)]).flex(Flex::Center).areas(inner);
-            let text = Paragraph::new(text.as_str()).style(theme.dim()).centered().wrap(Wrap { trim: true });
-            frame.render_widget(text, middle);
-        }
+/// All but the picture itself.
+pub(crate) fn draw_video(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
+    let how = scene.picture().map(|picture| mode_name(picture.mode)).unwrap_or_default();
+    theme.frame("Video", Line::styled(how, theme.dim())).render(area, cells);
+    let (room, below) = split_video(area, scene.subtitles.is_some());
+    let centered = |text: String, style| Paragraph::new(Text::styled(text, style)).centered().wrap(Wrap { trim: true });
+    if let VideoContent::Text(text) = &scene.video {
+        let [middle] = Layout::vertical([Constraint::Length(3)]).flex(Flex::Center).areas(room);
+        centered(text.clone(), theme.dim()).render(middle, cells);
     }
-}
-
-/// Copies the cells. After a resize the old frame is drawn as far as it fits.
-fn draw_video_frame(frame: &mut Frame, area: Rect, video: &VideoFrame) {
-    let columns = usize::from(video.size.columns).max(1);
-    let cells = frame.buffer_mut();
-    for (row, y) in video.cells.chunks(columns).zip(area.top()..area.bottom()) {
-        for ((upper, lower), x) in row.iter().zip(area.left()..area.right()) {
-            if let Some(cell) = cells.cell_mut((x, y)) {
-                cell.set_symbol(UPPER_HALF).set_style(Style::new().fg(*upper).bg(*lower));
-            }
-        }
+    if let Some(lines) = &scene.subtitles {
+        let fits = lines.len() <= below.height.into()
+            && lines.iter().all(|line| Span::raw(line).width() <= below.width.into());
+        centered(lines.join(if fits { "\n" } else { " " }), theme.strong()).render(below, cells);
     }
 }

@@ -1,12 +1,13 @@
 //! Everything that a screen shows. The dashboard collects it, the painter draws it.
 
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use std::{collections::HashMap, time::Duration};
 
+use ratatui::layout::Rect;
 use vs_core::id::NodeId;
-use vs_wire::v1::ClusterState;
-use vsplay_core::snapshot::PlaybackSnapshot;
+use vsplay_core::{picture::Palette, snapshot::PlaybackSnapshot};
 
-use crate::decode::frame::{Palette, VideoFrame};
+use super::picture::PictureArea;
+use crate::playback::monitor::{Consensus, NodeFacts};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pane {
@@ -35,36 +36,14 @@ pub(crate) struct View {
 /// What the video pane shows.
 #[derive(Clone, Debug)]
 pub(crate) enum VideoContent {
-    Frame(Arc<VideoFrame>),
+    Picture(PictureArea),
     /// Why there is no video.
     Text(String),
 }
 
-/// What the cluster reports about a node.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct NodeFacts {
-    pub(crate) zone: String,
-    pub(crate) state: String,
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct Consensus {
-    pub(crate) state: Option<ClusterState>,
-    /// Age of the state.
-    pub(crate) age: Option<Duration>,
-}
-
-/// The state arrives every second. An older one is shown with its age.
-const FRESH_AGE_MAX: Duration = Duration::from_millis(2_500);
-
-impl Consensus {
-    pub(crate) fn is_fresh(&self) -> bool {
-        self.age.is_some_and(|age| age <= FRESH_AGE_MAX)
-    }
-}
-
 #[derive(Clone, Debug)]
 pub(crate) struct Scene {
+    pub(crate) screen: Rect,
     /// Sanitized, like all texts here.
     pub(crate) title: String,
     pub(crate) id: String,
@@ -72,15 +51,32 @@ pub(crate) struct Scene {
     pub(crate) quality: String,
     pub(crate) context: String,
     pub(crate) snapshot: PlaybackSnapshot,
+    pub(crate) spilled_bytes: u64,
     pub(crate) video: VideoContent,
+    /// The picture is an image that gives way to characters on a slow line.
+    pub(crate) may_step_down: bool,
+    /// None while they are off.
+    pub(crate) subtitles: Option<Vec<String>>,
+    /// The node that `x` excludes, in the order of ids.
+    pub(crate) marked_node: usize,
     pub(crate) nodes: HashMap<NodeId, NodeFacts>,
     pub(crate) ping_interval: Duration,
     pub(crate) consensus: Consensus,
-    /// Mbit/s, one value per second, latest last.
+    /// Bytes, one value per second, latest last.
     pub(crate) history: Vec<u64>,
     pub(crate) log: Vec<(Duration, String)>,
     /// Shown for a moment in place of the keys.
     pub(crate) message: Option<String>,
     pub(crate) view: View,
     pub(crate) palette: Palette,
+}
+
+impl Scene {
+    /// The help covers it.
+    pub(crate) fn picture(&self) -> Option<PictureArea> {
+        match self.video {
+            VideoContent::Picture(area) if !self.view.help => Some(area),
+            _ => None,
+        }
+    }
 }

@@ -1,17 +1,24 @@
 //! Screens of fixed scenes, compared with reviewed snapshots.
 
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
-use ratatui::{Terminal, backend::TestBackend};
-use vs_core::id::NodeId;
+use ratatui::{Terminal, backend::TestBackend, layout::Rect};
+use vs_core::{id::NodeId, media::picture::Picture};
 use vs_wire::v1::{ClusterState, Member};
-use vsplay_core::snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState};
+use vsplay_core::{
+    picture::Palette,
+    snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState},
+};
 
 use super::{
-    painter::paint,
-    scene::{Consensus, NodeFacts, Pane, Scene, VideoContent, View},
+    draw::draw,
+    picture::PictureArea,
+    scene::{Pane, Scene, VideoContent, View},
 };
-use crate::decode::frame::{Palette, Size, VideoFrame};
+use crate::{
+    options::VideoMode,
+    playback::monitor::{Consensus, NodeFacts},
+};
 
 fn node(id: u64, score: f64, latency_ms: f64, bandwidth_mbps: f64, in_flight: u32, chunks: u64) -> NodeView {
     NodeView {
@@ -26,6 +33,7 @@ fn node(id: u64, score: f64, latency_ms: f64, bandwidth_mbps: f64, in_flight: u3
         share: chunks as f64 / 79.0,
         bad_copies: u64::from(id == 3),
         excluded: id == 3,
+        excluded_by_user: false,
     }
 }
 
@@ -71,6 +79,9 @@ fn snapshot() -> PlaybackSnapshot {
         ],
         throughput_mbps: 95.3,
         failovers: 1,
+        hedges: 2,
+        switches: 0,
+        speed: 1.0,
         rebuffer_count: 1,
         rebuffer: Duration::from_millis(420),
         bytes_fetched: 160_000_000,
@@ -105,6 +116,11 @@ fn scene() -> Scene {
         ..ClusterState::default()
     };
     Scene {
+        screen: Rect::ZERO,
+        spilled_bytes: 0,
+        may_step_down: false,
+        subtitles: Some(vec!["Where is".to_owned(), "the rabbit?".to_owned()]),
+        marked_node: 0,
         title: "Big Buck Bunny".to_owned(),
         id: "8f3c2a1e".to_owned(),
         quality: "720p auto".to_owned(),
@@ -124,7 +140,7 @@ fn scene() -> Scene {
 
 fn screen(scene: &Scene, columns: u16, rows: u16) -> String {
     let mut terminal = Terminal::new(TestBackend::new(columns, rows)).unwrap();
-    paint(&mut terminal, scene).unwrap();
+    terminal.draw(|frame| draw(frame.buffer_mut(), scene)).unwrap();
     terminal.backend().to_string()
 }
 
@@ -171,14 +187,15 @@ fn down_members() {
 }
 
 #[test]
-fn video_fills_its_pane() {
-    let size = Size { columns: 4, rows: 2 };
-    let rgb: Vec<u8> = (0..48).collect();
-    assert_eq!(rgb.len(), size.frame_bytes());
-    let frame = Arc::new(VideoFrame::encode(size, &rgb, Palette::True));
-    let view = View { zoom: Some(Pane::Video), help: false };
-    let text = screen(&Scene { video: VideoContent::Frame(frame), view, ..scene() }, 60, 15);
-    assert_eq!(text.matches('▀').count(), 8, "{text}");
+fn the_picture_fills_its_pane_and_keeps_its_shape() {
+    let (room, picture) = (Rect::new(1, 2, 64, 40), Picture { width: 1920, height: 1080, hdr: None });
+    for (mode, pixels) in [(VideoMode::Half, (64, 36)), (VideoMode::Octant, (128, 72)), (VideoMode::Sixel, (512, 288))]
+    {
+        assert_eq!(
+            PictureArea::fit(mode, picture, room, (8, 16)),
+            PictureArea { mode, cells: Rect::new(1, 13, 64, 18), pixels }
+        );
+    }
 }
 
 /// Every pane and state on many sizes.

@@ -8,11 +8,10 @@ use ratatui::{
 };
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use crate::decode::frame::Palette;
+use vsplay_core::picture::Palette;
 
-/// Colours of the nodes in turn.
-const NODE_COLORS: [Color; 6] =
-    [Color::Green, Color::Cyan, Color::Magenta, Color::Yellow, Color::Blue, Color::LightRed];
+/// Colours of the nodes in turn. Like all here they are middle tones of xterm's 256, which read on light and on dark.
+const NODE_COLORS: [u8; 6] = [28, 31, 133, 136, 69, 167];
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Theme {
@@ -24,8 +23,8 @@ impl Theme {
         Self { color: palette != Palette::None }
     }
 
-    fn colored(self, color: Color) -> Style {
-        if self.color { Style::new().fg(color) } else { Style::new() }
+    fn colored(self, index: u8) -> Style {
+        if self.color { Style::new().fg(Color::Indexed(index)) } else { Style::new() }
     }
 
     pub(crate) fn strong(self) -> Style {
@@ -33,23 +32,23 @@ impl Theme {
     }
 
     pub(crate) fn accent(self) -> Style {
-        self.colored(Color::Cyan)
+        self.colored(31)
     }
 
     pub(crate) fn dim(self) -> Style {
-        self.colored(Color::DarkGray)
+        self.colored(243)
     }
 
     pub(crate) fn good(self) -> Style {
-        self.colored(Color::Green)
+        self.colored(28)
     }
 
     pub(crate) fn warn(self) -> Style {
-        self.colored(Color::Yellow)
+        self.colored(166)
     }
 
     pub(crate) fn bad(self) -> Style {
-        self.colored(Color::Red)
+        self.colored(196)
     }
 
     /// The colour of a node, by its position.

@@ -60,7 +60,7 @@ fn output_equals_tracks_byte_for_byte() {
     assert_eq!(report["played_ms"], 10_000);
     assert_eq!(report["chunks_verified"], 15);
     assert_eq!(fake.views.load(Ordering::Relaxed), 1);
-    assert_eq!(report["scheduler"], "score");
+    assert_eq!(report["scheduler"], "smart");
     let keys: Vec<_> = report.as_object().expect("an object").keys().map(String::as_str).collect();
     let contract = "startup_ms rebuffer_count rebuffer_ms avg_buffer_ms played_ms bytes_fetched bytes_wasted \
                     throughput_mbps chunks_verified failovers hedges switches scheduler nodes tracks";
@@ -192,7 +192,6 @@ fn errors_have_documented_exit_codes() {
         (&["--headless", "--audio", "deu", VIDEO_ID], 5, "eng"),
         (&["--headless", "--subs", "eng", VIDEO_ID], 5, "no subtitle track"),
         (&[VIDEO_ID], 2, &format!("vsplay --endpoint {} --headless 8f3c", fake.meta_addr)),
-        (&["--headless", "--video", "sixel", VIDEO_ID], 13, "VS-E1301"),
         (&["--headless", "--no-clock", "-O", "/nonexistent/x", VIDEO_ID], 1, "/nonexistent/x"),
         (&["--headless", "--no-clock", "-O", "/dev/full", VIDEO_ID], 11, "/dev/full"),
         (&["--no-such-flag"], 2, "hint:"),

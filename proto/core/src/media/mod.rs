@@ -2,5 +2,8 @@
 
 pub mod boxes;
 pub mod index;
+pub mod mp4;
 pub mod picture;
 pub mod rendition;
+#[doc(hidden)]
+pub mod sample_mp4;

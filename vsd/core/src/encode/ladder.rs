@@ -6,6 +6,7 @@ use vs_core::{
     manifest::{Track, TrackKind},
     media::{
         index::FragmentStart,
+        mp4::Header,
         picture::{Picture, deinterlace_filter},
         rendition::{LADDER, Rendition},
     },
@@ -13,10 +14,7 @@ use vs_core::{
 
 use crate::{
     stream::presentation::{Audience, Presentation, Stream},
-    upload::{
-        ffmpeg_args::{FfmpegVersion, MUXER, sdr_args},
-        mp4::Header,
-    },
+    upload::ffmpeg_args::{FfmpegVersion, MUXER, sdr_args},
 };
 
 const KEY_GAP_US_MAX: u64 = 5_000_000;

@@ -17,7 +17,11 @@ use vs_core::{
     id::{AssetId, JobId},
     limit::PAGE_ITEMS_MAX,
     manifest::{Segment, Track},
-    media::{index::FragmentRef, rendition::Rendition},
+    media::{
+        index::FragmentRef,
+        mp4::{Mp4Piece, Splitter},
+        rendition::Rendition,
+    },
 };
 
 use super::{
@@ -36,7 +40,6 @@ use crate::{
         ffmpeg_args::FfmpegVersion,
         host::Program,
         index::index_commands,
-        mp4::{Mp4Piece, Splitter},
         pass::MadeTrack,
         segment::{MediaSegment, Segmenter},
         stored_part::StoredPart,

@@ -3,9 +3,10 @@
 //! Invariant: no length changes, and every frame is shown at the same time as before.
 
 use bytes::{Bytes, BytesMut};
-use vs_core::media::boxes::{find, u32_at};
-
-use crate::upload::mp4::Header;
+use vs_core::media::{
+    boxes::{find, u32_at},
+    mp4::Header,
+};
 
 const BOX_HEADER_BYTES: usize = 8;
 

@@ -9,6 +9,7 @@ use vs_core::{
     media::{
         boxes::{boxes, find, u32_at},
         index::FragmentStart::{self, Dependent, Key, RecoveryPoint},
+        mp4::Header,
         rendition::Rendition,
     },
 };
@@ -22,7 +23,7 @@ use super::{
 };
 use crate::{
     encode::ladder::{key_times_us, missing_renditions, plan},
-    upload::{ffmpeg_args::FfmpegVersion, mp4::Header},
+    upload::ffmpeg_args::FfmpegVersion,
 };
 
 const SECOND: u64 = 1_000_000;

@@ -8,7 +8,6 @@ pub mod fuzz;
 #[cfg(any(test, feature = "sim"))]
 pub mod model;
 #[cfg(any(test, feature = "sim"))]
-pub mod mp4;
 #[cfg(any(test, feature = "sim"))]
 mod platter;
 #[doc(hidden)]

@@ -3,10 +3,15 @@
 use std::ops::Range;
 
 use bytes::{Bytes, BytesMut};
-use vs_core::{manifest::TrackKind, media::boxes::find};
+use vs_core::{
+    manifest::TrackKind,
+    media::{
+        boxes::find,
+        mp4::{Fragment, Mp4Piece, Splitter},
+    },
+};
 
 use super::{
-    mp4::{Fragment, Mp4Piece, Splitter},
     segment::{MediaSegment, SEGMENT_BYTES_MAX, Segmenter},
     track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
 };

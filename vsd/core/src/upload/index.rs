@@ -6,15 +6,13 @@ use vs_core::{
     error::Failure,
     id::AssetId,
     manifest::{ManifestHead, Track},
-    media::index::{FragmentRef, IndexPage, PAGE_SEGMENTS},
+    media::{
+        index::{FragmentRef, IndexPage, PAGE_SEGMENTS},
+        mp4::{Mp4Piece, Splitter},
+    },
 };
 
-use super::{
-    mp4::{Mp4Piece, Splitter},
-    pass::MadeTrack,
-    segment::index_fragment,
-    stored_part::StoredPart,
-};
+use super::{pass::MadeTrack, segment::index_fragment, stored_part::StoredPart};
 use crate::{
     cluster::io::{MetaState, NodeHost, Unavailable},
     meta::{

@@ -11,7 +11,7 @@ pub mod host;
 pub mod index;
 pub mod lease;
 pub mod manifest;
-pub mod mp4;
+
 pub(crate) mod pass;
 pub mod process;
 pub mod segment;

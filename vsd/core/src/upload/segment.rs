@@ -6,10 +6,11 @@
 use bytes::{Bytes, BytesMut};
 use vs_core::{
     limit::{KEYFRAME_GAP_SECONDS_MAX, SEGMENT_SECONDS},
-    media::index::{FragmentRef, FragmentStart},
+    media::{
+        index::{FragmentRef, FragmentStart},
+        mp4::Fragment,
+    },
 };
-
-use super::mp4::Fragment;
 
 /// From this length on the next keyframe ends a segment.
 pub const SEGMENT_BYTES_SOFT: usize = 16 << 20;

@@ -218,6 +218,7 @@ impl PlayerSim {
         let source = MediaSource {
             asset: AssetId(1),
             tracks,
+            alternatives: vec![],
             placement: Placement {
                 asset: AssetId(1),
                 version: Version(1),
@@ -363,7 +364,7 @@ impl PlayerSim {
             Effect::CancelFetch { fetch } => {
                 self.cancelled += u64::from(self.transfers.remove(&fetch).is_some());
             }
-            Effect::Restart { generation, position } => {
+            Effect::Restart { generation, position, .. } => {
                 self.generation = generation;
                 self.restarts.push(position);
                 self.fed.iter_mut().for_each(Vec::clear);
@@ -377,6 +378,7 @@ impl PlayerSim {
                 _ => Event::Pong { node, latency: self.nodes[&node].latency },
             }),
             Effect::ReloadPlacement => self.events.push(Event::PlacementReloaded(self.newer.take().map(Box::new))),
+            Effect::Switch { track, .. } => self.fed[track].clear(),
             Effect::CountView => self.views += 1,
             Effect::Log(note) => self.notes.push(note),
             Effect::Finish(ending) => self.ended = Some(ending),

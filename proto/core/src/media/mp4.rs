@@ -6,7 +6,8 @@
 //! - At most one fragment is buffered, and it is at most [`FRAGMENT_BYTES_MAX`] long.
 
 use bytes::{Bytes, BytesMut};
-use vs_core::{
+
+use crate::{
     limit::INIT_BYTES_MAX,
     media::{
         boxes::{boxes, find, find_in_visual_entry, u32_at},
@@ -86,7 +87,7 @@ impl Splitter {
     }
 
     /// Bytes of the incomplete piece.
-    pub(crate) fn buffered_bytes(&self) -> usize {
+    pub fn buffered_bytes(&self) -> usize {
         self.pending.len() + self.piece.len()
     }
 
@@ -154,12 +155,12 @@ struct Mp4Box {
 
 /// What `moov` says about the times of fragments.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Header {
-    pub(crate) timescale: u32,
+pub struct Header {
+    pub timescale: u32,
     default_duration: u32,
     default_flags: u32,
     /// What the edit list adds to every decode time, in ticks of the track.
-    pub(crate) shift: i64,
+    pub shift: i64,
     /// The media time of the first visible frame, in ticks of the track.
     shown_from: i64,
     nal_format: Option<NalFormat>,
@@ -194,7 +195,7 @@ impl NalFormat {
 }
 
 impl Header {
-    pub(crate) fn of_init(init: &[u8]) -> Option<Self> {
+    pub fn of_init(init: &[u8]) -> Option<Self> {
         Self::read(find(init, b"moov")?).ok()
     }
 
@@ -390,15 +391,15 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::testing::mp4::boxed;
+    use crate::media::sample_mp4::boxed;
 
     /// Delayed by half a second, with 40 ms skipped.
     fn init() -> Vec<u8> {
-        crate::testing::mp4::init(50, 40)
+        crate::media::sample_mp4::init(50, 40)
     }
 
     fn fragment(start_ms: u32, keyframe: bool) -> Vec<u8> {
-        crate::testing::mp4::fragment(start_ms, 20, keyframe, &[9; 14])
+        crate::media::sample_mp4::fragment(start_ms, 20, keyframe, &[9; 14])
     }
 
     #[test]

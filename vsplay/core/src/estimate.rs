@@ -1,0 +1,61 @@
+//! When a chunk is due, and when it would arrive.
+
+use std::time::Duration;
+
+use vs_core::{id::NodeId, read::ReadPlan, score::PRIOR_MBPS};
+
+use crate::{event::ChunkIndex, picker::Candidate, player::Player, state::Fetch};
+
+const RELIABILITY_MIN: f64 = 0.05;
+/// A fetch is judged after this time and a few round trips, as if it had received at least this part.
+const OBSERVATION_S: f64 = 0.1;
+const OBSERVATION_ROUND_TRIPS: f64 = 3.0;
+const RECEIVED_PART_MIN: f64 = 1.0 / 32.0;
+
+impl Player {
+    /// Real time until a chunk is played.
+    pub(crate) fn slack_s(&self, at: ChunkIndex) -> f64 {
+        let due = self.tracks[at.track].time_of(at.cursor());
+        due.saturating_sub(self.position()).as_secs_f64() / self.speed()
+    }
+
+    /// The nodes that should hold a chunk of `bytes`, without the excluded and the `tried` ones.
+    pub(crate) fn candidates(&self, now: Duration, plan: &ReadPlan, bytes: u64, tried: &[NodeId]) -> Vec<Candidate> {
+        let measured = self.nodes.iter().filter_map(|(_, node)| node.throughput.recent_bps());
+        let prior_bps = measured.fold(PRIOR_MBPS * 1e6, f64::max);
+        // a node that was slow gets another chance while the buffer can bear it
+        let may_explore = self.ahead() >= self.settings.low_water;
+        let candidate = |id: &NodeId| {
+            let node = self.nodes.get(*id).filter(|node| !node.is_excluded(now) && !tried.contains(id))?;
+            let rate_bps = match may_explore && node.is_measurement_old(now) {
+                true => prior_bps,
+                false => {
+                    node.throughput.estimate_bps().unwrap_or(prior_bps) * node.score.reliability.max(RELIABILITY_MIN)
+                }
+            };
+            let queued: u64 = self.fetches.values().filter(|fetch| fetch.node == *id).map(Fetch::missing_bytes).sum();
+            let zone = self.placement.zone(*id);
+            let cost = self.settings.costs_per_gib.iter().rfind(|(name, _)| name == zone || *name == id.to_string());
+            Some(Candidate {
+                id: *id,
+                score: node.score,
+                in_flight: node.in_flight,
+                completion_s: node.score.latency_ms / 1e3 + (queued + bytes) as f64 * 8.0 / rate_bps,
+                cost_per_gib: cost.map_or(0.0, |(_, cost)| *cost),
+                is_in_other_zone: self.settings.zone.as_ref().is_some_and(|own| own != zone),
+            })
+        };
+        plan.nodes[..plan.likely_count].iter().filter_map(candidate).collect()
+    }
+
+    /// How much longer a fetch takes; none while it is too young to tell.
+    pub(crate) fn remaining_s(&self, now: Duration, fetch: &Fetch) -> Option<f64> {
+        let node = self.nodes.get(fetch.node)?;
+        let elapsed_s = now.saturating_sub(fetch.began).as_secs_f64();
+        if elapsed_s < OBSERVATION_S + OBSERVATION_ROUND_TRIPS * node.score.latency_ms / 1e3 {
+            return None;
+        }
+        let own_bps = (fetch.received_bytes as f64).max(fetch.total_bytes as f64 * RECEIVED_PART_MIN) * 8.0 / elapsed_s;
+        Some(fetch.missing_bytes() as f64 * 8.0 / own_bps.min(node.throughput.recent_bps().unwrap_or(own_bps)))
+    }
+}

@@ -1,0 +1,78 @@
+//! What ffmpeg makes of a track: blocks of one size and one duration, the first of them exactly at the position.
+
+use std::time::Duration;
+
+use vs_core::{
+    manifest::Track,
+    media::picture::{Hdr, Picture, deinterlace_filter},
+};
+
+/// Sound is stereo with 16 bits, least significant byte first.
+pub(crate) const SAMPLE_RATE: u32 = 48_000;
+pub(crate) const SAMPLE_BYTES: usize = 4;
+const SOUND_BLOCKS_PER_SECOND: u32 = 20;
+/// Of a faster track every second or third frame is shown.
+const FPS_MAX: f64 = 30.5;
+/// For tracks whose mean rate is low or unknown: it may vary.
+const FPS_MIN: f64 = 20.0;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Target {
+    /// RGB frames.
+    Picture {
+        width: usize,
+        height: usize,
+    },
+    Sound {
+        speed: f64,
+    },
+}
+
+impl Target {
+    pub(super) fn block_bytes(self) -> usize {
+        match self {
+            Self::Picture { width, height } => 3 * width * height,
+            Self::Sound { .. } => SAMPLE_BYTES * (SAMPLE_RATE / SOUND_BLOCKS_PER_SECOND) as usize,
+        }
+    }
+
+    /// In the time of the video.
+    pub(super) fn blocks_per_second(self, track: &Track) -> f64 {
+        let fps = (f64::from(track.fps_milli) / 1e3).max(FPS_MIN);
+        match self {
+            Self::Picture { .. } => fps / (fps / FPS_MAX).ceil(),
+            Self::Sound { speed } => f64::from(SOUND_BLOCKS_PER_SECOND) / speed,
+        }
+    }
+
+    /// The time of the first block, and the output options of ffmpeg, for input that begins at `start`.
+    pub(super) fn options(self, track: &Track, start: Duration, position: Duration) -> (Duration, String) {
+        match self {
+            Self::Picture { width, height } => {
+                let picture = Picture::from_init(&track.init).unwrap_or_default();
+                let deinterlace = deinterlace_filter(picture.width, picture.height);
+                let tone_map = picture.hdr.map_or("null".to_owned(), Hdr::tone_map_filter);
+                let (fps, start_s) = (self.blocks_per_second(track), start.as_secs_f64());
+                let skip = (position.saturating_sub(start).as_secs_f64() * fps).floor();
+                // `tpad`: the last frame stays, also after a seek past it. Tone mapping comes last, for the few pixels left.
+                let options = format!(
+                    "-map 0:v:0 -vf {deinterlace},setpts=PTS-{start_s}/TB,fps={fps}:start_time=0:eof_action=pass,\
+                     tpad=stop={skip}:stop_mode=clone,trim=start_frame={skip},setpts=N,\
+                     scale={width}:{height}:flags=area,{tone_map} -r {fps} -pix_fmt rgb24 -threads 1 -f rawvideo"
+                );
+                (start + Duration::from_secs_f64(skip / fps), options)
+            }
+            Self::Sound { speed } => {
+                // one `atempo` keeps the pitch from 0.5 to 2
+                let tempo =
+                    if speed == 1.0 { "anull".to_owned() } else { format!("atempo={0},atempo={0}", speed.sqrt()) };
+                let options = format!(
+                    "-map 0:a:0 -af asetpts=PTS-{}/TB,atrim=start=0,\
+                     aresample={SAMPLE_RATE}:async=1:min_hard_comp=0.02:first_pts=0,{tempo},apad=pad_dur=0.05 -ac 2 -f s16le",
+                    position.as_secs_f64()
+                );
+                (position, options)
+            }
+        }
+    }
+}

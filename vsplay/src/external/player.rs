@@ -1,0 +1,165 @@
+//! The process of the external player.
+
+use std::{path::Path, process::Stdio, time::Duration};
+
+use serde_json::Value;
+use tempfile::TempDir;
+use tokio::{
+    process::{Child, Command},
+    sync::mpsc,
+};
+use tokio_util::task::AbortOnDropHandle;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
+use vsplay_core::event::Event;
+
+use super::{hls::HlsServer, mpv};
+use crate::{
+    decode::ffmpeg::read_stderr,
+    ffplay::read_clock,
+    options::{Options, PlayerKind},
+    playback::engine::Engine,
+};
+
+/// A greater difference of positions is a seek. A program that exits closer to the end has played the video.
+const JUMP: Duration = Duration::from_secs(2);
+/// The buffer is ours: mpv reads only a little ahead.
+const MPV_ARGS: &str =
+    "--quiet --no-input-terminal --msg-level=all=error --no-ytdl --no-resume-playback --cache-secs=5";
+const FFPLAY_ARGS: &str = "-v error -stats -autoexit";
+
+#[derive(Debug)]
+pub(crate) struct ExternalPlayer {
+    program: &'static str,
+    child: Child,
+    server: HlsServer,
+    events: mpsc::UnboundedReceiver<Event>,
+    /// None for ffplay, which takes no commands.
+    ipc: Option<(mpsc::UnboundedSender<Value>, AbortOnDropHandle<std::io::Result<()>>)>,
+    /// Ends with the program, and with its error message.
+    message: AbortOnDropHandle<String>,
+    position: Duration,
+    has_played: bool,
+    _socket_dir: TempDir,
+}
+
+impl ExternalPlayer {
+    /// None if the options name no program.
+    pub(crate) async fn start(engine: &Engine, options: &Options) -> Result<Option<Self>, Failure> {
+        let Some(program) = options.player.program() else { return Ok(None) };
+        let package = if options.player == PlayerKind::Mpv { "mpv" } else { "ffmpeg" };
+        let failed = |error: std::io::Error| {
+            Failure::new(ErrorCode::NotSupported, format!("cannot start {program}"))
+                .because(error)
+                .hint(format!("install it: `sudo apt install {package}`"))
+        };
+        let server = HlsServer::start(engine).await?;
+        let socket_dir = tempfile::tempdir()
+            .map_err(|error| Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error))?;
+        let socket = socket_dir.path().join("mpv");
+        let mut command = Command::new(program);
+        command.args(arguments(engine, options, &server, &socket)).arg(&server.url).env_remove("http_proxy");
+        let mut child = command
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .kill_on_drop(true)
+            .spawn()
+            .map_err(failed)?;
+        let (stdout, stderr) = child
+            .stdout
+            .take()
+            .zip(child.stderr.take())
+            .ok_or_else(|| failed(std::io::ErrorKind::BrokenPipe.into()))?;
+        let (report, events) = mpsc::unbounded_channel();
+        let ipc = (options.player == PlayerKind::Mpv).then(|| {
+            let (commands, queue) = mpsc::unbounded_channel();
+            (commands, AbortOnDropHandle::new(tokio::spawn(mpv::talk(socket, queue, report.clone()))))
+        });
+        let on_clock =
+            move |seconds| drop(Duration::try_from_secs_f64(seconds).map(|at| report.send(Event::Heard(at))));
+        let message = AbortOnDropHandle::new(tokio::spawn(async move {
+            let (out, err) = tokio::join!(read_stderr(stdout), read_clock(stderr, on_clock));
+            if out.is_empty() { err } else { sanitize(&out) }
+        }));
+        Ok(Some(Self {
+            program,
+            child,
+            server,
+            events,
+            ipc,
+            message,
+            position: engine.player.position(),
+            has_played: false,
+            _socket_dir: socket_dir,
+        }))
+    }
+
+    /// Passes on what the user asks for. False if it does not concern the program.
+    pub(crate) fn command(&self, event: &Event) -> Result<bool, Failure> {
+        match (mpv::command(event), &self.ipc) {
+            (None, _) => Ok(false),
+            (Some(command), Some((commands, _))) => Ok(commands.send(command).is_ok()),
+            (Some(_), None) => Err(Failure::new(ErrorCode::NotSupported, "ffplay takes keys only in its own window")),
+        }
+    }
+
+    /// Makes the engine follow the program, also when that exits.
+    pub(crate) async fn lead(&mut self, engine: &mut Engine) -> Result<(), Failure> {
+        while let Ok(event) = self.events.try_recv() {
+            match event {
+                Event::Heard(position) => (self.position, self.has_played) = (position, true),
+                event => engine.dispatch(event),
+            }
+        }
+        let end = engine.player.end();
+        let event = match self.child.try_wait() {
+            Ok(None) if self.position.abs_diff(engine.player.position()) > JUMP => Event::Seek(self.position),
+            Ok(None) => Event::Heard(self.position),
+            // ffplay exits with 0 after an error too
+            Ok(Some(status)) if status.success() && self.has_played => {
+                if self.position + JUMP < end {
+                    Event::Quit
+                } else {
+                    Event::Seek(end)
+                }
+            }
+            _ => {
+                let why =
+                    tokio::time::timeout(JUMP, &mut self.message).await.ok().and_then(Result::ok).unwrap_or_default();
+                return Err(Failure::new(ErrorCode::LocalFile, format!("{} failed", self.program))
+                    .because(why)
+                    .hint("play in the terminal: `--player builtin`"));
+            }
+        };
+        engine.dispatch(event);
+        self.server.window.send_replace(engine.player.position()..engine.player.horizon().min(end));
+        Ok(())
+    }
+
+    pub(crate) async fn close(mut self) {
+        let _ = self.child.kill().await;
+    }
+}
+
+fn arguments(engine: &Engine, options: &Options, server: &HlsServer, socket: &Path) -> Vec<String> {
+    let title = sanitize(&engine.manifest.video.title);
+    let start_s = Some(engine.player.position().as_secs_f64()).filter(|start_s| *start_s > 0.0);
+    let is_mpv = options.player == PlayerKind::Mpv;
+    let mut args: Vec<_> = if is_mpv { MPV_ARGS } else { FFPLAY_ARGS }.split(' ').map(str::to_owned).collect();
+    if is_mpv {
+        args.extend([
+            format!("--input-ipc-server={}", socket.display()),
+            format!("--force-media-title={title}"),
+            format!("--speed={}", engine.player.speed()),
+        ]);
+        args.extend(start_s.map(|start_s| format!("--start={start_s}")));
+        args.extend(server.subtitles_url.iter().map(|url| format!("--sub-file={url}")));
+    } else {
+        args.extend(["-window_title".to_owned(), title]);
+        args.extend(start_s.into_iter().flat_map(|start_s| ["-ss".to_owned(), start_s.to_string()]));
+    }
+    args
+}

@@ -1,0 +1,75 @@
+//! What the command line asks for, checked.
+
+use std::{net::SocketAddr, path::PathBuf};
+
+use clap::ValueEnum;
+use vsplay_core::{lab::network::Link, settings::PlayerSettings};
+
+/// How the picture is drawn, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(crate) enum VideoMode {
+    Auto,
+    Kitty,
+    Sixel,
+    Octant,
+    Quadrant,
+    Half,
+    Ascii,
+    Off,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum PlayerKind {
+    Builtin,
+    Mpv,
+    Ffplay,
+    None,
+}
+
+impl PlayerKind {
+    pub(crate) fn program(self) -> Option<&'static str> {
+        match self {
+            Self::Mpv => Some("mpv"),
+            Self::Ffplay => Some("ffplay"),
+            Self::Builtin | Self::None => None,
+        }
+    }
+}
+
+/// The tracks that the command line asks for.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct TrackSelection {
+    /// Name of the video track; none for the first.
+    pub(crate) quality: Option<String>,
+    pub(crate) video: bool,
+    /// Language or name, or `off`; none for the first.
+    pub(crate) audio: Option<String>,
+    pub(crate) subs: Option<String>,
+    /// They go to a file or another program, and cannot change on the way.
+    pub(crate) is_fixed: bool,
+}
+
+/// The checked command line.
+#[derive(Clone, Debug)]
+pub(crate) struct Options {
+    /// Ids, prefixes or titles.
+    pub(crate) videos: Vec<String>,
+    pub(crate) folder: Option<String>,
+    pub(crate) mode: VideoMode,
+    pub(crate) player: PlayerKind,
+    pub(crate) resumes: bool,
+    pub(crate) saves_position: bool,
+    pub(crate) serve: Option<SocketAddr>,
+    pub(crate) netem: Option<Vec<Link>>,
+    pub(crate) tracks: TrackSelection,
+    pub(crate) settings: PlayerSettings,
+    pub(crate) output: Option<PathBuf>,
+    pub(crate) report: Option<PathBuf>,
+    pub(crate) status_json: Option<PathBuf>,
+    pub(crate) headless: bool,
+}
+
+/// Whether a path stands for standard output.
+pub(crate) fn is_stdout(path: &std::path::Path) -> bool {
+    path.as_os_str() == "-"
+}

@@ -1,0 +1,122 @@
+//! What dashboards show beside the playback: the state of the cluster, and the last minutes. Playback does not depend on it.
+
+use std::{
+    collections::{HashMap, VecDeque},
+    ops::ControlFlow,
+    time::{Duration, Instant},
+};
+
+use serde::Serialize;
+use tokio::sync::watch;
+use vs_client::connect::{FailoverClient, follow::watch_cluster};
+use vs_core::{id::NodeId, text::sanitize};
+use vs_wire::v1::{ClusterState, NodeInfo};
+use vsplay_core::report::{ms, rounded};
+
+use super::engine::Engine;
+
+const SAMPLES_MAX: usize = 300;
+
+/// What the cluster reports about a node.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeFacts {
+    pub(crate) zone: String,
+    pub(crate) state: String,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Consensus {
+    pub(crate) state: Option<ClusterState>,
+    /// Age of the state.
+    pub(crate) age: Option<Duration>,
+}
+
+/// The state arrives every second. An older one is shown with its age.
+const FRESH_AGE_MAX: Duration = Duration::from_millis(2_500);
+
+impl Consensus {
+    pub(crate) fn is_fresh(&self) -> bool {
+        self.age.is_some_and(|age| age <= FRESH_AGE_MAX)
+    }
+}
+
+/// One second.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(crate) struct Sample {
+    at_ms: u64,
+    position_ms: u64,
+    buffer_ms: u64,
+    pub(crate) fetched_bytes: u64,
+    throughput_mbps: f64,
+}
+
+#[derive(Debug)]
+pub(crate) struct Monitor {
+    cluster: watch::Receiver<LatestStatus>,
+    /// Latest last.
+    pub(crate) history: VecDeque<Sample>,
+    counted_bytes: u64,
+}
+
+impl Monitor {
+    /// Without a client the cluster is not watched.
+    pub(crate) fn new(cluster: Option<FailoverClient>) -> Self {
+        Self {
+            cluster: cluster.map_or_else(|| watch::channel(None).1, watch_status),
+            history: VecDeque::new(),
+            counted_bytes: 0,
+        }
+    }
+
+    pub(crate) fn sample(&mut self, engine: &Engine) {
+        let now = engine.snapshot();
+        let fetched_bytes = now.bytes_fetched - std::mem::replace(&mut self.counted_bytes, now.bytes_fetched);
+        if self.history.len() == SAMPLES_MAX {
+            self.history.pop_front();
+        }
+        self.history.push_back(Sample {
+            at_ms: ms(engine.now()),
+            position_ms: ms(now.position),
+            buffer_ms: ms(now.ahead),
+            fetched_bytes,
+            throughput_mbps: rounded(now.throughput_mbps),
+        });
+    }
+
+    pub(crate) fn cluster(&self, engine: &Engine) -> (Consensus, HashMap<NodeId, NodeFacts>) {
+        let cluster = self.cluster.borrow().clone();
+        let consensus = match cluster {
+            // The state was `age_ms` old when it was sent.
+            Some((at, state)) => {
+                let age = at.elapsed() + Duration::from_millis(state.age_ms.unwrap_or(0));
+                Consensus { age: Some(age), state: Some(state) }
+            }
+            None => Consensus { age: None, state: None },
+        };
+        let facts = |info: &NodeInfo| NodeFacts { zone: sanitize(&info.zone), state: sanitize(&info.state) };
+        let mut nodes: HashMap<_, _> = engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
+        // The cluster status is newer than the node states in the manifest.
+        for info in consensus.state.iter().filter(|_| consensus.is_fresh()).flat_map(|state| &state.nodes) {
+            nodes.entry(NodeId(info.id)).and_modify(|known| known.state = sanitize(&info.state));
+        }
+        (consensus, nodes)
+    }
+}
+
+/// The latest cluster status, and when it arrived.
+type LatestStatus = Option<(Instant, ClusterState)>;
+
+/// Receives the cluster status until the receiver is dropped.
+fn watch_status(cluster: FailoverClient) -> watch::Receiver<LatestStatus> {
+    let (latest, receiver) = watch::channel(None);
+    tokio::spawn(async move {
+        watch_cluster(&cluster, |update| {
+            if let Ok(state) = update {
+                latest.send_replace(Some((Instant::now(), state)));
+            }
+            if latest.is_closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })
+        .await;
+    });
+    receiver
+}

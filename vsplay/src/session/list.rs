@@ -1,0 +1,102 @@
+//! The videos to play in turn, and the prefetch of the next one.
+
+use std::{collections::VecDeque, time::Instant};
+
+use tokio::{sync::oneshot, task::JoinHandle};
+use vs_client::connect::Client;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::PAGE_ITEMS_MAX,
+    text::fold,
+};
+use vs_wire::v1;
+use vsplay_core::event::Event;
+
+use crate::playback::{engine::Engine, open::Library};
+
+pub(super) struct PlayList {
+    library: Library,
+    videos: VecDeque<String>,
+    /// The engine of the first of them, which fetches until the sender is dropped.
+    prefetch: Option<(oneshot::Sender<()>, JoinHandle<Option<Engine>>)>,
+}
+
+impl PlayList {
+    pub(super) async fn new(library: Library) -> Result<Self, Failure> {
+        let videos = match &library.options.folder {
+            Some(folder) => videos_in(folder.trim_end_matches('/'), &library).await?,
+            None => library.options.videos.clone(),
+        };
+        Ok(Self { library, videos: videos.into(), prefetch: None })
+    }
+
+    /// Begins to fetch the next video once all the rest of this one is buffered.
+    pub(super) fn prefetch(&mut self, current: &Engine, screen_lines: u32) {
+        let is_due = self.prefetch.is_none() && current.player.selected().all(|track| current.player.is_fed(track));
+        let Some(video) = self.videos.front().filter(|_| is_due).cloned() else { return };
+        let (library, (take, mut taken)) = (self.library.clone(), oneshot::channel());
+        let task = tokio::spawn(async move {
+            let mut engine = library.open(&video, Instant::now()).await.ok()?;
+            [Event::ScreenLines(screen_lines), Event::Prefetch].into_iter().for_each(|event| engine.dispatch(event));
+            loop {
+                tokio::select! {
+                    () = engine.process_next_event() => {}
+                    _ = &mut taken => return Some(engine),
+                }
+            }
+        });
+        self.prefetch = Some((take, task));
+    }
+
+    pub(super) async fn next(&mut self, began: Instant) -> Result<Option<Engine>, Failure> {
+        let Some(video) = self.videos.pop_front() else { return Ok(None) };
+        if let Some(task) = self.prefetch.take().map(|(_, task)| task)
+            && let Ok(Some(mut engine)) = task.await
+        {
+            engine.dispatch(Event::Resume);
+            return Ok(Some(engine));
+        }
+        self.library.open(&video, began).await.map(Some)
+    }
+}
+
+/// The playable videos whose tag `folder` is this one or below it.
+async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failure> {
+    let consistency = if library.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
+    let mut request = v1::ListVideosRequest {
+        consistency: consistency.into(),
+        limit: PAGE_ITEMS_MAX,
+        statuses: vec![v1::VideoStatus::Ready.into()],
+        ..Default::default()
+    };
+    let (mut found, prefix) = (Vec::new(), fold(folder) + "/");
+    loop {
+        let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+        let page = library.cluster.query(library.options.settings.progress_timeout, request.clone(), list).await?.value;
+        for video in page.items {
+            let path = video
+                .tags
+                .iter()
+                .find(|tag| tag.key == "folder")
+                .map(|tag| fold(&format!("{}/{}", tag.value, video.file_name)));
+            found.extend(path.filter(|path| path.starts_with(&prefix)).map(|path| (path, video.id)));
+        }
+        request.page_token = page.next_page_token;
+        if request.page_token.is_empty() {
+            break;
+        }
+    }
+    if found.is_empty() {
+        return Err(Failure::new(ErrorCode::NotFound, format!("no video in the folder `{folder}`"))
+            .hint("see the tag `folder`: `vsctl ls --columns title,tags`"));
+    }
+    found.sort_by_cached_key(|(path, _)| with_padded_numbers(path));
+    Ok(found.into_iter().map(|(_, id)| id).collect())
+}
+
+/// Puts episode 2 before episode 10.
+fn with_padded_numbers(path: &str) -> Vec<u8> {
+    let runs = path.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
+    let zeros = |run: &[u8]| if run[0].is_ascii_digit() { 20_usize.saturating_sub(run.len()) } else { 0 };
+    runs.flat_map(|run| std::iter::repeat_n(b'0', zeros(run)).chain(run.iter().copied())).collect()
+}

@@ -1,0 +1,262 @@
+//! One run of the program: the loop around the engine of each video, with or without dashboard, web page and external player.
+
+mod list;
+
+use std::{
+    io::IsTerminal,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use futures::{
+    FutureExt,
+    future::{BoxFuture, OptionFuture},
+};
+use tokio::time::{Interval, MissedTickBehavior, interval};
+use vs_client::cli::{self, ClientConfig, ColorWhen};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::{sanitize, shell_quote},
+};
+use vsplay_core::event::Event;
+
+use crate::{
+    external::player::ExternalPlayer,
+    options::{Options, PlayerKind},
+    playback::{
+        control::Control,
+        engine::Engine,
+        monitor::Monitor,
+        open::Library,
+        positions,
+        report::{StatusFile, summary, write_report},
+    },
+    ui::dashboard::{Dashboard, Reaction},
+    web::{Request, WebServer},
+};
+use list::PlayList;
+
+/// How often sound, picture and clock are brought in step.
+const PRESENT_INTERVAL: Duration = Duration::from_millis(8);
+const STATUS_INTERVAL: Duration = Duration::from_secs(1);
+const SAVE_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Plays to the end of the list, or until the user quits. `began` is the start of the process.
+pub(crate) async fn run(options: Options, connection: &ClientConfig, began: Instant) -> Result<Exit, Failure> {
+    // Keys are read from /dev/tty, so that `vsctl upload -q video.mp4 | xargs vsplay` works.
+    let has_keys = std::io::stdin().is_terminal() || std::fs::File::open("/dev/tty").is_ok();
+    let has_terminal = std::io::stdout().is_terminal() && has_keys;
+    if !options.headless && !has_terminal {
+        let video = shell_quote(options.videos.first().map_or(cli::LAST_VIDEO, String::as_str));
+        return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
+            .hint(format!("play without one: `vsplay --headless {video}`")));
+    }
+    let (options, mut signal) = (Arc::new(options), cli::shutdown_signal().boxed());
+    let connect = async {
+        let (cluster, connecting) = (connection.failover_client(), Instant::now());
+        cluster.client(connection.timeout.value).await?;
+        PlayList::new(Library {
+            cluster,
+            options: options.clone(),
+            stale: connection.stale.value,
+            connect: connecting.elapsed(),
+        })
+        .await
+    };
+    let list = tokio::select! {
+        list = connect => list?,
+        exit = &mut signal => return Ok(exit),
+    };
+    let mut session = Session {
+        list,
+        signal,
+        color: connection.color.value,
+        status: options.status_json.as_deref().map(StatusFile::open).transpose()?,
+        web: OptionFuture::from(options.serve.map(WebServer::start)).await.transpose()?,
+        dashboard: None,
+        external: None,
+        is_silent: false,
+        wants_next: false,
+        exit: Exit::Ok,
+        options,
+    };
+    let result = Box::pin(session.play_all(connection, began)).await;
+    OptionFuture::from(session.web.take().map(WebServer::close)).await;
+    result
+}
+
+struct Session {
+    options: Arc<Options>,
+    color: ColorWhen,
+    list: PlayList,
+    signal: BoxFuture<'static, Exit>,
+    status: Option<StatusFile>,
+    web: Option<WebServer>,
+    dashboard: Option<Dashboard>,
+    external: Option<ExternalPlayer>,
+    /// An earlier video has found no sound output, and said so.
+    is_silent: bool,
+    wants_next: bool,
+    exit: Exit,
+}
+
+impl Session {
+    async fn play_all(&mut self, connection: &ClientConfig, mut began: Instant) -> Result<Exit, Failure> {
+        loop {
+            let next = tokio::select! {
+                next = self.list.next(began) => next?,
+                exit = &mut self.signal => return Ok(exit),
+            };
+            let Some(mut engine) = next else { return Ok(Exit::Ok) };
+            if !self.options.headless && self.dashboard.is_none() {
+                self.dashboard = Some(Dashboard::open(self.options.clone(), connection, &engine)?);
+            }
+            let played = self.play(&mut engine).await;
+            self.finish(&mut engine, played).await?;
+            if self.exit != Exit::Ok || !(std::mem::take(&mut self.wants_next) || engine.is_completed()) {
+                return Ok(self.exit);
+            }
+            began = Instant::now();
+        }
+    }
+
+    async fn play(&mut self, engine: &mut Engine) -> Result<(), Failure> {
+        tracing::info!(title = sanitize(&engine.manifest.video.title), "playing");
+        if let Some(presenter) = &mut engine.presenter {
+            presenter.is_silent = self.is_silent;
+        }
+        if let Some(dashboard) = &mut self.dashboard {
+            dashboard.begin(engine);
+        }
+        if let Some(web) = &self.web {
+            engine.notify(&format!("dashboard at http://{}/", web.addr));
+        }
+        self.external = ExternalPlayer::start(engine, &self.options).await?;
+        let mut monitor =
+            Monitor::new((self.dashboard.is_some() || self.web.is_some()).then(|| engine.cluster.clone()));
+        let presents = self.dashboard.is_some() || self.options.player != PlayerKind::None;
+        let [mut presenting, mut seconds, mut saving] = [PRESENT_INTERVAL, STATUS_INTERVAL, SAVE_INTERVAL].map(ticks);
+        saving.reset();
+        while !engine.has_ended() {
+            tokio::select! {
+                () = engine.process_next_event() => {}
+                exit = &mut self.signal => self.react(engine, Reaction::Exit(exit)),
+                Some(input) = OptionFuture::from(self.dashboard.as_mut().map(Dashboard::next_input)) => {
+                    if let Some(reaction) = self.dashboard.as_mut().and_then(|dashboard| dashboard.handle(engine, input)) {
+                        self.react(engine, reaction);
+                    }
+                    presenting.reset_immediately();
+                }
+                Some(Some(request)) = OptionFuture::from(self.web.as_mut().map(WebServer::next_request)) => {
+                    self.answer(request, engine, &monitor);
+                }
+                _ = presenting.tick(), if presents => self.present(engine, &monitor).await?,
+                _ = seconds.tick() => self.each_second(engine, &mut monitor)?,
+                _ = saving.tick() => self.save_position(engine),
+            }
+            if self.dashboard.is_none() {
+                engine.notices.drain(..).for_each(|notice| eprintln!("note: {notice}"));
+            }
+        }
+        Ok(())
+    }
+
+    async fn present(&mut self, engine: &mut Engine, monitor: &Monitor) -> Result<(), Failure> {
+        match &mut self.external {
+            Some(external) => external.lead(engine).await?,
+            None => engine.play_sound(),
+        }
+        let (position, pixels) =
+            (engine.player.position(), self.dashboard.as_ref().and_then(Dashboard::picture_pixels));
+        let frame = engine.presenter.as_mut().and_then(|presenter| presenter.video.advance_to(position, pixels));
+        if let Some(dashboard) = &mut self.dashboard {
+            dashboard.show(engine, monitor, frame);
+        }
+        Ok(())
+    }
+
+    fn each_second(&mut self, engine: &mut Engine, monitor: &mut Monitor) -> Result<(), Failure> {
+        monitor.sample(engine);
+        self.list.prefetch(engine, self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines));
+        if let Some(status) = &mut self.status
+            && !status.write(engine)?
+            && self.options.headless
+        {
+            engine.dispatch(Event::Quit);
+        }
+        Ok(())
+    }
+
+    fn react(&mut self, engine: &mut Engine, reaction: Reaction) {
+        match reaction {
+            Reaction::Control(control) => {
+                if let Err(failure) = self.control(engine, &control) {
+                    engine.notify(&failure.what);
+                }
+            }
+            Reaction::Exit(exit) => {
+                self.exit = exit;
+                engine.dispatch(Event::Quit);
+            }
+        }
+    }
+
+    fn answer(&mut self, request: Request, engine: &mut Engine, monitor: &Monitor) {
+        let done = request.control().map_or(Ok(()), |control| self.control(engine, control));
+        request.answer(done, engine, monitor);
+    }
+
+    fn control(&mut self, engine: &mut Engine, control: &Control) -> Result<(), Failure> {
+        if self.options.tracks.is_fixed
+            && matches!(control, Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. })
+        {
+            return Err(Failure::new(
+                ErrorCode::NotSupported,
+                "tracks cannot change with --output, --no-clock, mpv or ffplay",
+            ));
+        }
+        let event = control.event(engine)?;
+        self.wants_next = *control == Control::Next;
+        if !self.external.as_ref().map_or(Ok(false), |external| external.command(&event))? {
+            engine.dispatch(event);
+        }
+        Ok(())
+    }
+
+    fn save_position(&self, engine: &mut Engine) {
+        let duration = Duration::from_micros(engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0));
+        if self.options.saves_position
+            && let Err(error) = positions::save(engine.manifest.id, engine.player.position(), duration)
+        {
+            engine.add_log_line(&format!("cannot save the position: {error}"));
+        }
+    }
+
+    async fn finish(&mut self, engine: &mut Engine, played: Result<(), Failure>) -> Result<(), Failure> {
+        self.save_position(engine);
+        self.is_silent = engine.presenter.as_ref().is_some_and(|presenter| presenter.is_silent);
+        OptionFuture::from(self.external.take().map(ExternalPlayer::close)).await;
+        let ended = played.and(engine.close().await);
+        let report = engine.report();
+        if let (Ok(()), Some(status)) = (&ended, &mut self.status) {
+            status.write(engine)?;
+        }
+        let written = self.options.report.as_ref().map_or(Ok(()), |path| write_report(path, &report));
+        // The error that ended the playback matters more than a failure to write the report.
+        if let (Err(failure), Err(_)) = (&written, &ended) {
+            self.dashboard = None;
+            cli::print_failure(failure, self.color);
+        }
+        ended.and(written)?;
+        if self.options.headless && self.exit == Exit::Ok {
+            eprintln!("{}", summary(&report));
+        }
+        Ok(())
+    }
+}
+
+fn ticks(period: Duration) -> Interval {
+    let mut ticks = interval(period);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+    ticks
+}

@@ -1,0 +1,99 @@
+//! Sound through a program that plays its standard input.
+
+use std::{
+    convert::Infallible,
+    io,
+    process::Stdio,
+    time::{Duration, Instant},
+};
+
+use nix::fcntl::{FcntlArg, fcntl};
+use tokio::{
+    io::AsyncWriteExt,
+    process::{ChildStdin, Command},
+    time::{sleep, timeout},
+};
+
+use super::stream::{OUTPUT_TIMEOUT, SharedStream};
+use crate::{chunk_store::lock, ffplay::read_clock};
+
+/// One page, or the pipe would hold a third of a second.
+const PIPE_BYTES: u16 = 4096;
+/// How far writing may be ahead of a program that takes all it gets.
+const LEAD_S: f64 = 0.3;
+/// No sound card is this much faster than the clock.
+const DRIFT_MAX: f64 = 1.01;
+const LEAD_POLL: Duration = Duration::from_millis(5);
+
+#[derive(Debug)]
+pub(super) struct Program {
+    pub(super) name: &'static str,
+    args: &'static str,
+    /// What its buffers and the pipe hold; none if it prints its clock.
+    latency_s: Option<f64>,
+}
+
+pub(super) const PROGRAMS: [Program; 4] = [
+    Program {
+        name: "pw-cat",
+        args: "-p --raw --format s16 --rate 48000 --channels 2 --latency 40ms -",
+        latency_s: Some(0.08),
+    },
+    // older releases have no `--raw`
+    Program {
+        name: "pw-cat",
+        args: "-p --format s16 --rate 48000 --channels 2 --latency 40ms -",
+        latency_s: Some(0.08),
+    },
+    Program { name: "aplay", args: "-q -t raw -f dat --buffer-time 100000", latency_s: Some(0.13) },
+    Program {
+        name: "ffplay",
+        args: "-nodisp -autoexit -v error -stats -probesize 32 -f s16le -ar 48000 -ch_layout stereo -",
+        latency_s: None,
+    },
+];
+
+impl Program {
+    /// Plays until the program fails, and returns why.
+    pub(super) async fn play(&self, stream: &SharedStream) -> io::Result<Infallible> {
+        let mut command = Command::new(self.name);
+        command.args(self.args.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut child = command.kill_on_drop(true).spawn()?;
+        let (stdin, stderr) = child.stdin.take().zip(child.stderr.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        let result = tokio::select! {
+        message = read_clock(stderr, |seconds| lock(stream).set_played(seconds)) => Err(io::Error::other(message)),
+        result = self.write(stdin, stream) => result,
+        };
+        child.kill().await?;
+        result
+    }
+
+    async fn write(&self, mut stdin: ChildStdin, stream: &SharedStream) -> io::Result<Infallible> {
+        fcntl(&stdin, FcntlArg::F_SETPIPE_SZ(PIPE_BYTES.into()))?;
+        let (began, mut block) = (Instant::now(), vec![0; PIPE_BYTES.into()]);
+        let is_ahead = || {
+            let stream = lock(stream);
+            let played_s = match self.latency_s {
+                Some(_) => began.elapsed().as_secs_f64() * DRIFT_MAX,
+                None => stream.played.map_or(0.0, |(seconds, _)| seconds),
+            };
+            stream.written_s > played_s + LEAD_S
+        };
+        loop {
+            timeout(OUTPUT_TIMEOUT, async {
+                while is_ahead() {
+                    sleep(LEAD_POLL).await;
+                }
+            })
+            .await?;
+            lock(stream).fill(&mut block);
+            timeout(OUTPUT_TIMEOUT, stdin.write_all(&block)).await??;
+            let mut stream = lock(stream);
+            if let Some(played_s) =
+                self.latency_s.map(|latency_s| stream.written_s - latency_s).filter(|played_s| *played_s > 0.0)
+            {
+                stream.set_played(played_s);
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Keys, and the terminal's answers between them, which crossterm's reader would drop.
+
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Token {
+    Key(KeyEvent),
+    /// The answer to a status request.
+    Ready,
+    /// The device attributes list sixel graphics.
+    HasSixel,
+    Unknown,
+}
+
+/// The first token and its length. None while it is incomplete, as a lone escape may be.
+pub(super) fn parse(bytes: &[u8]) -> Option<(Token, usize)> {
+    let key = |code: KeyCode| Token::Key(code.into());
+    Some(match *bytes {
+        [] | [0x1b] => return None,
+        [0x1b, b'[' | b'O', ref rest @ ..] => {
+            let length = rest.iter().position(|byte| !(0x20..0x40).contains(byte))?;
+            (sequence(&rest[..length], rest[length]), length + 3)
+        }
+        [0x1b, 0x1b, ..] => (key(KeyCode::Esc), 1),
+        [0x1b, _, ..] => (Token::Unknown, 2),
+        [b'\t', ..] => (key(KeyCode::Tab), 1),
+        [0x03, ..] => (Token::Key(KeyEvent::new(KeyCode::Char('c'), KeyModifiers::CONTROL)), 1),
+        [byte, ..] => (key(KeyCode::Char(byte.into())), 1),
+    })
+}
+
+fn sequence(parameters: &[u8], last: u8) -> Token {
+    let code = match last {
+        b'A' => KeyCode::Up,
+        b'B' => KeyCode::Down,
+        b'C' => KeyCode::Right,
+        b'D' => KeyCode::Left,
+        b'Z' => KeyCode::BackTab,
+        b'n' => return Token::Ready,
+        b'c' if parameters.split(|byte| *byte == b';').any(|attribute| attribute == b"4") => return Token::HasSixel,
+        _ => return Token::Unknown,
+    };
+    Token::Key(KeyEvent::new(code, if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE }))
+}
