@@ -18,6 +18,7 @@ mod meta;
 mod raft;
 mod repair;
 mod rpc;
+mod steps;
 mod storage;
 mod system;
 mod testing;

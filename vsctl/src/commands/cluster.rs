@@ -22,6 +22,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
+use super::explain;
 use crate::{
     app::App,
     completion,
@@ -89,6 +90,7 @@ pub(crate) enum ClusterCommand {
     Transfer(TransferArgs),
     Snapshot(SnapshotArgs),
     Verify(VerifyArgs),
+    Explain(explain::ExplainArgs),
 }
 
 /// Show the leader and every member's log position
@@ -133,6 +135,7 @@ pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Ex
     match command {
         ClusterCommand::Status(StatusArgs {}) => show(app).await,
         ClusterCommand::Watch(WatchArgs {}) => watch(app).await,
+        ClusterCommand::Explain(args) => explain::run(args, app).await,
         ClusterCommand::Members(MembersArgs {}) => members(app).await,
         ClusterCommand::Transfer(args) => transfer(args, app).await,
         ClusterCommand::Snapshot(args) => snapshot(args, app).await,

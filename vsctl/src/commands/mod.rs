@@ -7,6 +7,7 @@ pub(crate) mod config;
 pub(crate) mod config_file;
 pub(crate) mod context;
 pub(crate) mod download;
+mod explain;
 mod fragments;
 pub(crate) mod job;
 pub(crate) mod layout;

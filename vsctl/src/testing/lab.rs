@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use vs_core::error::Exit;
 
-use super::{chaos, failover};
+use super::{chaos, consensus, failover, models, schedulers};
 use crate::app::App;
 
 const AFTER_HELP: &str = "\
@@ -13,17 +13,25 @@ Examples:
 
 Faults are injected only into nodes started by `vsd dev --nodes N`.";
 
-/// Test the cluster's guarantees by injecting faults under load
+/// Inject faults, compare schedulers, watch consensus
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum LabCommand {
     Failover(failover::FailoverArgs),
     Chaos(chaos::ChaosArgs),
+    SmartVsNaive(schedulers::CompareArgs),
+    Consensus(consensus::ConsensusArgs),
+    Netem(models::NetemArgs),
+    Redundancy(models::RedundancyArgs),
 }
 
 pub(crate) async fn run(command: LabCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         LabCommand::Failover(args) => failover::run(args, app).await,
         LabCommand::Chaos(args) => Box::pin(chaos::run(args, app)).await,
+        LabCommand::SmartVsNaive(args) => Box::pin(schedulers::run(args, app)).await,
+        LabCommand::Consensus(args) => Box::pin(consensus::run(args, app)).await,
+        LabCommand::Netem(_) => models::list_profiles(app),
+        LabCommand::Redundancy(args) => models::list_schemes(&args, app),
     }
 }

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use vs_client::connect::Client;
+use vs_core::error::Failure;
 use vs_wire::v1;
 
 use crate::{
@@ -13,6 +15,17 @@ use crate::{
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
     },
 };
+
+/// Returns the id of the video.
+pub(super) async fn upload_ready_video(path: PathBuf, title: &str, tag: &str, app: &App) -> Result<String, Failure> {
+    let outcome = upload_test_video(path, title.to_owned(), vs_wire::parse_tag(tag), WaitUntil::Ready, app).await;
+    outcome.failure.map_or(Ok(outcome.session.unwrap_or_default().video), Err)
+}
+
+pub(super) async fn purge_test_video(video: String, app: &App) -> Result<(), Failure> {
+    let purge = |client: Client, request| async move { client.meta().purge_video(request).await };
+    app.mutate("PurgeVideo", v1::VideoRef { video, dry_run: false }, purge).await.map(drop)
+}
 
 /// The file has to be new to the library. No record for resuming is kept.
 pub(super) async fn upload_test_video(

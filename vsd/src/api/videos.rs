@@ -93,8 +93,10 @@ impl Services {
         let (state, mut found) = match cursor {
             Cursor::ByAge(after) if !request.words.is_empty() || !statuses.is_empty() => {
                 let (state, catalog) = self.meta.catalog().await?;
+                let only_trash = statuses.iter().eq([&VideoStatus::Trashed]);
                 let found = catalog.search(&request.words, after).filter(|(_, video)| match video.trashed_at {
                     Some(_) => is_listed(VideoStatus::Trashed),
+                    None if only_trash => false,
                     None => catalog.asset(video.asset).is_some_and(|asset| is_listed(video_status(&asset.status))),
                 });
                 let records = found.take(limit + 1).filter_map(|(id, _)| state.view().video(id).transpose());

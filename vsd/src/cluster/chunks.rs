@@ -24,7 +24,7 @@ use vs_core::{
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_core::cluster::ChunkQuery;
 
-use crate::meta::handle::Meta;
+use crate::{meta::handle::Meta, steps};
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -176,7 +176,11 @@ impl ChunkSender {
             return Err(ChunkError::Unavailable { addr: node.to_string(), why: "has no known address".to_owned() });
         };
         self.counts.puts.fetch_add(1, Relaxed);
-        self.client.put(&addr, PutHeaders { node, index }, asset, hash, bytes, deadline).await?;
+        let step = |detail| v1::Step { peer: Some(node.0), chunk: hash.to_string(), detail, ..v1::Step::default() };
+        steps::record("put", || step(format!("{} bytes", bytes.len())));
+        let put = self.client.put(&addr, PutHeaders { node, index }, asset, hash, bytes, deadline).await;
+        put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
+        steps::record("durable", || step(String::new()));
         self.counts.acks.fetch_add(1, Relaxed);
         Ok(())
     }

@@ -41,6 +41,7 @@ use super::{
     state::{NotInstalled, StateStore},
     types::{LogEntry, LogId, StorageError, TypeConfig, Vote, storage_error},
 };
+use crate::steps;
 
 const VOTE: &[u8] = &[0x01];
 const PURGED: &[u8] = &[0x02];
@@ -401,6 +402,9 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
             let bytes = codec::encode(&entry);
             let (CommittedLeaderId { term, node_id: leader }, index) = (entry.log_id.leader_id, entry.log_id.index);
             tracing::trace!(target: "vsd::raft_trace", term, leader, index, crc = crc32c::crc32c(&bytes), "append");
+            if let openraft::EntryPayload::Normal(normal) = &entry.payload {
+                steps::record_entry("append", index, &normal.command);
+            }
             batch.put(key(index), bytes);
         }
         self.0.written.fetch_add(u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX), Ordering::Relaxed);

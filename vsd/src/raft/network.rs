@@ -19,6 +19,7 @@ use super::{
     peers::{PeerError, Peers},
     types::{RaftId, SnapshotMeta, TypeConfig, Vote},
 };
+use crate::steps;
 
 /// How long to wait before an unreachable node is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
@@ -94,12 +95,22 @@ impl RaftNetwork<TypeConfig> for Network {
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<RaftId>, RpcFailure> {
         let (quorum_ms, settled) = self.peers.leader_status();
+        let step = || v1::Step {
+            peer: Some(self.target.0),
+            entries: request.entries.iter().map(|entry| entry.log_id.index).collect(),
+            detail: format!("term {}", request.vote.leader_id.term),
+            ..v1::Step::default()
+        };
+        steps::record("send", step);
         let message = v1::Kept { quorum_ms, settled, ..encode_message(&request) };
         let asked = self
             .peers
             .call(self.target, option.hard_ttl(), message, |mut to, request| async move { to.append(request).await });
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer = self.decode_reply(&answer)?;
+        if matches!(answer, AppendEntriesResponse::Success) {
+            steps::record("ack", step);
+        }
         if !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
             self.peers.record_answer(self.target);
         }
@@ -134,6 +145,14 @@ impl RaftNetwork<TypeConfig> for Network {
             });
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer: VoteResponse<RaftId> = self.decode_reply(&answer)?;
+        steps::record("vote", || {
+            let detail = format!(
+                "{} for term {}",
+                if answer.vote_granted { "granted" } else { "refused" },
+                request.vote.leader_id.term
+            );
+            v1::Step { peer: Some(self.target.0), detail, ..v1::Step::default() }
+        });
         if answer.vote_granted {
             self.peers.record_answer(self.target);
         }

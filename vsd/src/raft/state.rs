@@ -34,7 +34,10 @@ use super::{
     snapshots::{SnapshotError, SnapshotStore},
     types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, StorageError, TypeConfig, storage_error},
 };
-use crate::system::{free_bytes, wall_ms};
+use crate::{
+    steps,
+    system::{free_bytes, wall_ms},
+};
 
 /// How many states right after a marked entry are kept.
 const MARKS_MAX: usize = 4;
@@ -178,6 +181,10 @@ impl StateStore {
     /// Applies entries in order and answers each.
     fn apply_batch(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
         let answers = self.generation().apply(entries)?;
+        entries
+            .iter()
+            .zip(&answers)
+            .for_each(|(entry, answer)| steps::record_entry("apply", entry.log_id.index, answer));
         if let Some(last) = entries.last() {
             if is_mark(last) {
                 self.keep_marked(last.log_id.index);

@@ -9,7 +9,7 @@
 use std::{
     collections::HashMap,
     fs::OpenOptions,
-    io::{self},
+    io,
     net::SocketAddr,
     os::unix::fs::FileExt,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -33,6 +33,7 @@ use vsd_core::storage::ChunkKey;
 use super::faulty_disk::{DiskFault, DiskFaults};
 use crate::{
     config::Config,
+    steps,
     storage::{directory::Directory, store::ChunkStore},
     system::as_millis,
 };
@@ -230,6 +231,14 @@ impl Fault for FaultService {
         tracing::info!(?faults, for_ms, "injected faults changed");
         injector.set(faults, Duration::from_millis(for_ms)).map_err(|failure| status_from_failure(&failure))?;
         Ok(Response::new(v1::SetFaultsResponse {}))
+    }
+
+    async fn record_steps(
+        &self,
+        request: Request<v1::RecordStepsRequest>,
+    ) -> Result<Response<v1::RecordStepsResponse>, Status> {
+        self.injector()?;
+        Ok(Response::new(v1::RecordStepsResponse { items: steps::restart(request.get_ref().for_ms) }))
     }
 
     async fn corrupt_chunks(

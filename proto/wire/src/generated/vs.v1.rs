@@ -6537,6 +6537,36 @@ pub struct CorruptedChunk {
     pub bit: u32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordStepsRequest {
+    /// How long to record; 0 stops.
+    #[prost(uint32, tag = "1")]
+    pub for_ms: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordStepsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Step>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Step {
+    /// Wall clock, in microseconds since 1970.
+    #[prost(uint64, tag = "1")]
+    pub at_us: u64,
+    /// put, durable, failed, append, send, ack, apply or vote.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    /// The other node, if any.
+    #[prost(uint64, optional, tag = "3")]
+    pub peer: ::core::option::Option<u64>,
+    /// What it is about: the hash of a chunk, or indexes of log entries.
+    #[prost(string, tag = "4")]
+    pub chunk: ::prost::alloc::string::String,
+    #[prost(uint64, repeated, tag = "5")]
+    pub entries: ::prost::alloc::vec::Vec<u64>,
+    #[prost(string, tag = "6")]
+    pub detail: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListProcessesRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListProcessesResponse {
@@ -6767,6 +6797,28 @@ pub mod fault_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Fault", "CorruptChunks"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the steps of Raft and of chunk writes since the last call, and records anew.
+        pub async fn record_steps(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RecordStepsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RecordStepsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Fault/RecordSteps");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Fault", "RecordSteps"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -6803,6 +6855,14 @@ pub mod fault_server {
             request: tonic::Request<super::CorruptChunksRequest>,
         ) -> std::result::Result<
             tonic::Response<super::CorruptChunksResponse>,
+            tonic::Status,
+        >;
+        /// Returns the steps of Raft and of chunk writes since the last call, and records anew.
+        async fn record_steps(
+            &self,
+            request: tonic::Request<super::RecordStepsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RecordStepsResponse>,
             tonic::Status,
         >;
     }
@@ -7003,6 +7063,49 @@ pub mod fault_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CorruptChunksSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Fault/RecordSteps" => {
+                    #[allow(non_camel_case_types)]
+                    struct RecordStepsSvc<T: Fault>(pub Arc<T>);
+                    impl<T: Fault> tonic::server::UnaryService<super::RecordStepsRequest>
+                    for RecordStepsSvc<T> {
+                        type Response = super::RecordStepsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RecordStepsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Fault>::record_steps(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RecordStepsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -4,20 +4,12 @@ use std::{
     cell::RefCell,
     collections::BTreeMap,
     path::PathBuf,
-    process::Stdio,
     time::{Duration, Instant},
 };
 
 use futures::future::{join_all, try_join_all};
-use serde_json::Value;
-use tokio::process::Command;
 use uuid::Uuid;
-use vs_client::{
-    cli::print_failure,
-    connect::{Client, chunk::ChunkClient},
-    json::filter::Filter,
-    read::video::VideoManifest,
-};
+use vs_client::{cli::print_failure, connect::chunk::ChunkClient, json::filter::Filter, read::video::VideoManifest};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -29,9 +21,15 @@ use vs_wire::v1;
 use super::targets::{Figure, REQUESTS, UPLOADS, VIEWER_MBIT_S};
 use crate::{
     app::App,
-    commands::{ls::all_videos, upload::options::WaitUntil},
+    commands::ls::all_videos,
     output::human::{number, text},
-    testing::{clips::TestVideos, cluster::Cluster, failover::failover_time, upload::upload_test_video},
+    testing::{
+        clips::TestVideos,
+        cluster::Cluster,
+        failover::failover_time,
+        player::play,
+        upload::{purge_test_video, upload_ready_video},
+    },
 };
 
 /// Calls for one percentile.
@@ -106,9 +104,7 @@ impl Bench<'_> {
 
     /// Returns the id of the video.
     async fn upload(&self, client: &App, path: PathBuf) -> Result<String, Failure> {
-        let tag = vs_wire::parse_tag(&self.tag);
-        let outcome = upload_test_video(path, "vsctl bench".to_owned(), tag, WaitUntil::Ready, client).await;
-        outcome.failure.map_or(Ok(outcome.session.unwrap_or_default().video), Err)
+        upload_ready_video(path, "vsctl bench", &self.tag, client).await
     }
 
     async fn uploads(&self, videos: &mut TestVideos) -> Result<(), Failure> {
@@ -204,7 +200,7 @@ impl Bench<'_> {
     async fn playbacks(&self, video: &str, players: u16, length: Duration) -> Result<(), Failure> {
         let player = async |nth: u16| {
             tokio::time::sleep(length / RAMP_DIVISOR * nth.into() / players.into()).await;
-            self.play(video, length).await
+            play(&[video], &self.endpoints, length + PLAYER_GRACE).await
         };
         let reports = self.successes(join_all((0..players).map(player)).await);
         self.record("playbacks", reports.len() as f64);
@@ -235,27 +231,9 @@ impl Bench<'_> {
         Ok(())
     }
 
-    /// The report of a player that has reached the end.
-    async fn play(&self, video: &str, length: Duration) -> Result<Value, Failure> {
-        let failed = |why: &dyn std::fmt::Display| {
-            Failure::new(ErrorCode::TargetMissed, "vsplay has failed")
-                .because(why)
-                .hint("see whether it runs: `vsplay @last --headless`")
-        };
-        let beside = std::env::current_exe().ok().map(|own| own.with_file_name("vsplay")).filter(|path| path.is_file());
-        let mut command = Command::new(beside.unwrap_or_else(|| "vsplay".into()));
-        command.args([video, "--headless", "--report", "-", "--endpoint", &self.endpoints.join(",")]);
-        let ended =
-            tokio::time::timeout(length + PLAYER_GRACE, command.stdin(Stdio::null()).kill_on_drop(true).output()).await;
-        let output = ended.map_err(|late| failed(&late))?.map_err(|error| failed(&error))?;
-        let report = serde_json::from_slice(&output.stdout).ok().filter(|_| output.status.success());
-        report.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr).trim()))
-    }
-
     async fn purge(&self) -> Result<(), Failure> {
         for video in all_videos(&Filter::parse(&format!("tag={}", self.tag))?, self.app).await? {
-            let purge = |client: Client, request| async move { client.meta().purge_video(request).await };
-            self.app.mutate("PurgeVideo", v1::VideoRef { video: video.id, dry_run: false }, purge).await?;
+            purge_test_video(video.id, self.app).await?;
         }
         self.app.set_interrupt_message(None);
         Ok(())
