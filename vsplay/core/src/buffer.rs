@@ -171,6 +171,8 @@ impl TrackBuffer {
         if !self.is_positioned {
             return None;
         }
+        // chunks from before a seek may be played and released before a fetch is free
+        self.requested = self.requested.max(self.feed);
         while self.slots.contains_key(&self.requested) {
             self.requested = self.timeline.next(self.requested);
         }

@@ -74,7 +74,9 @@ impl Player {
     pub(crate) fn fetch_failed(&mut self, now: Duration, id: FetchId, why: FetchFailure, effects: &mut Vec<Effect>) {
         let Some(fetch) = self.fetches.remove(&id) else { return };
         self.counters.bytes_wasted += fetch.received_bytes;
-        if self.nodes.fetch_failed(fetch.node, now, why) {
+        if why == FetchFailure::Absent && self.is_guess(&fetch) {
+            self.nodes.fetch_cancelled(fetch.node);
+        } else if self.nodes.fetch_failed(fetch.node, now, why) {
             effects.push(Effect::Log(LogMessage::Excluded { node: fetch.node }));
         }
         if let Some((stripe, request)) = fetch.for_stripe {
@@ -102,6 +104,16 @@ impl Player {
                 self.log_failover(&fetch, why, effects);
             }
         }
+    }
+
+    /// Whether the node was asked as a last resort. It is not to blame for lacking the chunk.
+    fn is_guess(&self, fetch: &Fetch) -> bool {
+        let plan = || {
+            let Some((stripe, request)) = fetch.for_stripe else { return self.read_plan(fetch.at) };
+            let (_, part) = self.tracks[fetch.at.track].timeline.chunk(fetch.at.cursor())?;
+            Some(self.placement.read_plan(&self.stripes.get(&stripe)?.group, request.member, part))
+        };
+        plan().is_some_and(|plan| plan.nodes[plan.likely_count..].contains(&fetch.node))
     }
 
     /// Only for the first round: later ones would repeat the same line.

@@ -111,6 +111,10 @@ impl Player {
         let (buffer, cursors) = (&self.tracks[at.track], self.stripe_cursors(stripe?, &group));
         let (_, part) = buffer.timeline.chunk(at.cursor())?;
         let plan = |member| self.placement.read_plan(&group, member, part);
+        let own = plan(member);
+        if !own.nodes[..own.likely_count].iter().any(|node| self.is_slow(*node)) {
+            return None;
+        }
         // of each other member: when it would be here, the bytes fetched only for the rebuild, and from where
         let way = |other: usize| -> Option<(f64, u64, Option<NodeId>)> {
             let bytes = group.members[other].bytes.into();
@@ -128,13 +132,14 @@ impl Player {
         };
         let mut ways: Vec<_> = (0..group.members.len()).filter(|other| *other != member).filter_map(way).collect();
         ways.sort_by(|a, b| a.0.total_cmp(&b.0));
+        // members that are played anyway cost nothing, so they go first if they are fast enough
+        ways.sort_by_key(|&(way_s, bytes, _)| bytes > 0 || way_s * GAIN_MIN >= takes_s || self.is_late(at, way_s));
         let (used, unused) = ways.split_at_checked(group.data_count)?;
         let fetched = received_bytes + used.iter().map(|(_, bytes, _)| bytes).sum::<u64>();
         let extra = fetched.saturating_sub(group.members[member].bytes.into());
         if used.last()?.0 * GAIN_MIN >= takes_s || !self.can_afford(extra) {
             return None;
         }
-        let own = plan(member);
         attempts.tried_nodes.extend(&own.nodes[..own.likely_count]);
         attempts.tried_nodes.extend(unused.iter().filter_map(|(_, _, node)| *node));
         attempts.is_bound_late = true;
@@ -143,13 +148,19 @@ impl Player {
         Some(attempts)
     }
 
+    /// Whether a node was measured to be much slower than another, and is not only busy.
+    fn is_slow(&self, id: NodeId) -> bool {
+        let best_bps = self.nodes.iter().filter_map(|(_, node)| node.throughput.recent_bps()).fold(0.0, f64::max);
+        self.nodes.get(id).and_then(|node| node.throughput.estimate_bps()).is_some_and(|bps| bps * GAIN_MIN < best_bps)
+    }
+
     fn can_afford(&self, bytes: u64) -> bool {
         let racing = self.fetches.values().filter(|fetch| fetch.rival.is_some());
         let extra = self.counters.hedge_bytes + racing.map(|fetch| fetch.total_bytes).sum::<u64>() / 2 + bytes;
         let bitrate_bps: f64 = self.selected().map(|track| self.tracks[track].timeline.bitrate_bps()).sum();
         let credit =
             (self.end().saturating_sub(self.horizon()).as_secs_f64() * bitrate_bps / 8.0).min(CREDIT_BYTES_MAX);
-        let useful = self.counters.bytes_fetched - self.counters.bytes_wasted;
+        let useful = self.counters.bytes_fetched.saturating_sub(self.counters.bytes_wasted + self.counters.hedge_bytes);
         (extra * 100 / EXTRA_PERCENT_MAX) as f64 <= useful as f64 + credit
     }
 }

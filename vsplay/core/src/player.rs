@@ -13,11 +13,13 @@ use crate::{
     clock::Phase,
     event::{BufferKey, ChunkIndex, Effect, EndReason, Event, Generation, LogMessage},
     placement::Placement,
-    settings::SPEEDS,
+    settings::{MEMORY_BYTES_MIN, SPEEDS},
     timeline::Cursor,
 };
 
 pub use crate::state::Player;
+
+const SEEK_ROOM_BYTES: u64 = MEMORY_BYTES_MIN / 2;
 
 impl Player {
     /// Handles one event at `now`, the time since the process began, and adds what the caller has to do to `effects`.
@@ -148,8 +150,21 @@ impl Player {
     fn seek(&mut self, now: Duration, to: Duration, effects: &mut Vec<Effect>) {
         self.clock.seek(to.min(self.end()));
         self.last_progress = now;
-
         self.restart(effects);
+        self.set_positions(effects);
+        self.make_room(effects);
+    }
+
+    /// Drops the latest chunks from a full memory: after a seek, earlier ones may be missing.
+    fn make_room(&mut self, effects: &mut Vec<Effect>) {
+        let last = |(track, buffer): (usize, &TrackBuffer)| {
+            buffer.slots.last_key_value().map(|(at, _)| (buffer.timeline.start_time(*at), track, *at))
+        };
+        while !self.fits_in_memory(SEEK_ROOM_BYTES)
+            && let Some((_, track, at)) = self.tracks.iter().enumerate().filter_map(last).max()
+        {
+            self.drop_chunk(track, at, effects);
+        }
     }
 
     /// Finds the position on each track that has none, and drops chunks that are not needed from there.

@@ -8,16 +8,19 @@ use std::time::Duration;
 use vs_core::{manifest::TrackKind, media::rendition::Rendition};
 
 use crate::{
+    buffer::BufferSlot,
     clock::Phase,
     event::{ChunkIndex, Effect, LogMessage},
     player::Player,
-    timeline::SegmentLookup,
+    timeline::{Cursor, SegmentLookup},
 };
 
 /// The part of the throughput that a rendition may need.
 const THROUGHPUT_PART: f64 = 0.8;
 /// With this part of the target buffer BOLA asks for the lowest rendition.
 const BOLA_FLOOR_PART: f64 = 1.0 / 3.0;
+/// A rendition is left with this part of the target buffer less than it is chosen with.
+const HYSTERESIS_PART: f64 = 0.15;
 /// Segments of two renditions that begin this close begin with the same frame.
 const ALIGNMENT: Duration = Duration::from_millis(20);
 
@@ -61,12 +64,21 @@ impl Player {
         ladder.iter().rposition(|track| self.bitrate_bps(*track) <= rate_bps).unwrap_or(0)
     }
 
-    /// At the start and after a seek there is no buffer to go by.
+    /// Whether a track can be played to its end without the metadata.
+    fn is_loaded(&self, track: usize) -> bool {
+        self.tracks[track].timeline.missing_parts().next().is_none()
+    }
+
+    /// At the start and after a seek: the rendition that is buffered there, or else by the throughput alone.
     pub(crate) fn choose_first_quality(&mut self) {
         let ladder = self.ladder();
-        let is_loaded = |track: &usize| self.tracks[*track].timeline.missing_parts().next().is_none();
-        let safe = ladder.get(self.safe_rung(&ladder)).copied();
-        if let Some(track) = safe.filter(|track| self.generation == 0 || is_loaded(track)) {
+        let is_buffered = |track: &&usize| {
+            let buffer = &self.tracks[**track];
+            let SegmentLookup::Segment(segment) = buffer.timeline.segment_at(self.position()) else { return false };
+            matches!(buffer.slots.get(&Cursor { segment, chunk: 0 }), Some(BufferSlot::Buffered(_)))
+        };
+        let first = ladder.iter().find(is_buffered).or(ladder.get(self.safe_rung(&ladder))).copied();
+        if let Some(track) = first.filter(|track| self.generation == 0 || self.is_loaded(*track)) {
             self.select(TrackKind::Video, Some(track));
         }
     }
@@ -84,7 +96,8 @@ impl Player {
         let bitrates: Vec<_> = ladder.iter().map(|track| self.bitrate_bps(*track)).collect();
         let fill = self.ahead().as_secs_f64() / self.settings.target_buffer.as_secs_f64();
         let current = ladder.iter().position(|track| *track == at.track).unwrap_or(top);
-        let mut votes = [bola(&bitrates, fill), current, self.safe_rung(&ladder)];
+        let by_buffer = current.max(bola(&bitrates, fill)).min(bola(&bitrates, fill + HYSTERESIS_PART));
+        let mut votes = [by_buffer, current, self.safe_rung(&ladder)];
         votes.sort_unstable();
         ladder[votes[1]] != at.track && self.switch(at, ladder[votes[1]], self.segment_start(at), effects)
     }
@@ -117,7 +130,7 @@ impl Player {
     fn switch(&mut self, old: ChunkIndex, to: usize, from: Duration, effects: &mut Vec<Effect>) -> bool {
         let next = &self.tracks[to];
         let SegmentLookup::Segment(segment) = next.timeline.segment_at(from + ALIGNMENT) else { return false };
-        if !next.is_done() && next.from < from {
+        if !self.is_loaded(to) || (!next.is_done() && next.from < from) {
             return false;
         }
         for track in self.tracks_of(TrackKind::Video).filter(|track| *track != to).collect::<Vec<_>>() {

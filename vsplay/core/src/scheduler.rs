@@ -9,7 +9,7 @@ use std::time::Duration;
 use vs_core::{
     group::ChunkGroup,
     id::NodeId,
-    limit::STRIPE_DATA,
+    limit::{CHUNK_BYTES_MAX, STRIPE_DATA},
     manifest::ChunkRef,
     read::{MemberRequest, ReadPlan},
 };
@@ -98,7 +98,9 @@ impl Player {
                     true
                 }
                 (_, Some(DueChunk { is_new: true, at, .. })) if self.adapt_quality(at, effects) => true,
-                (_, Some(DueChunk { is_new: true, bytes, .. })) if !self.fits_in_memory(bytes) => {
+                (_, Some(DueChunk { is_new: true, due, bytes, .. }))
+                    if !self.fits_in_memory(bytes + self.kept_free_from(due)) =>
+                {
                     self.is_memory_full = true;
                     false
                 }
@@ -116,6 +118,12 @@ impl Player {
     pub(crate) fn fits_in_memory(&self, bytes: u64) -> bool {
         let kept_free = if self.placement.scheme.is_erasure_coded() { STRIPE_BYTES_MAX } else { 0 };
         self.reserved_bytes + bytes + kept_free <= self.settings.memory_bytes_max
+    }
+
+    /// A chunk for later leaves room for one that is due now, or a track could fill the memory while another waits for
+    /// its manifest.
+    fn kept_free_from(&self, due: Duration) -> u64 {
+        if due > self.position() { CHUNK_BYTES_MAX as u64 } else { 0 }
     }
 
     /// The chunk that is due first on any track.

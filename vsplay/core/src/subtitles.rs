@@ -47,5 +47,9 @@ fn plain(mut line: &str) -> String {
         text.push_str(before);
         line = after;
     }
-    sanitize(&ENTITIES.iter().fold(text + line, |text, (entity, plain)| text.replace(entity, plain)))
+    // marks of the writing direction and tabs would be shown as escapes
+    let is_mark =
+        |char| matches!(char, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let text = (text + line).replace(is_mark, "").replace('\t', " ");
+    sanitize(&ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain)))
 }

@@ -1,10 +1,10 @@
 //! Whole videos played in simulated time.
 
 mod simulation;
+mod subjects;
 
 use std::time::Duration;
 
-use proptest::prelude::*;
 use vs_core::{
     id::{NodeId, Version},
     layout::Scheme,
@@ -336,14 +336,8 @@ fn tracks_of_different_lengths_end_with_the_longest() {
 
 #[test]
 fn subtitles_without_duration_are_fed_from_any_position() {
-    let text = TrackShape {
-        kind: TrackKind::Subtitle,
-        segments: 1,
-        segment_s: 0,
-        segment_bytes: 100,
-        per_part: 1,
-        repeats: false,
-    };
+    let text =
+        TrackShape { kind: TrackKind::Subtitle, segments: 1, segment_s: 0, segment_bytes: 100, per_part: 1, ..AUDIO };
     for real_time in [true, false] {
         let settings = PlayerSettings { real_time, start: s(15), ..PlayerSettings::default() };
         let mut sim = PlayerSim::new(settings, &[VIDEO, text], fast(1));
@@ -450,67 +444,4 @@ fn quitting_leaves_nothing_in_flight() {
     assert_eq!(sim.ended, Some(EndReason::Quit));
     assert_eq!(sim.cancelled, 4);
     sim.send(Event::Tick);
-}
-
-#[derive(Clone, Debug)]
-enum Action {
-    Run(u64),
-    Mode(u64, NodeMode),
-    Seek(u64),
-    Pause(bool),
-    Metadata(bool),
-}
-
-fn action() -> impl Strategy<Value = Action> {
-    let mode = prop_oneof![
-        3 => Just(NodeMode::Up),
-        1 => Just(NodeMode::Dead),
-        1 => Just(NodeMode::Frozen),
-        1 => Just(NodeMode::Corrupting),
-        1 => Just(NodeMode::Empty),
-    ];
-    prop_oneof![
-        4 => (1u64..4_000).prop_map(Action::Run),
-        2 => (1u64..=5, mode).prop_map(|(node, mode)| Action::Mode(node, mode)),
-        1 => (0u64..70).prop_map(Action::Seek),
-        1 => any::<bool>().prop_map(Action::Pause),
-        1 => any::<bool>().prop_map(Action::Metadata),
-    ]
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
-
-    /// The invariants that every step checks hold under random faults, and once all nodes are up playback completes.
-    #[test]
-    fn plays_to_the_end_after_random_faults(
-        actions in prop::collection::vec(action(), 1..16),
-        rates in prop::collection::vec(2u64..60, 5),
-        scheme in prop_oneof![Just(SimScheme::Everywhere), Just(SimScheme::Striped)],
-        repeats in any::<bool>(),
-    ) {
-        let video = TrackShape { segments: 6, per_part: 2, repeats, ..VIDEO };
-        let audio = TrackShape { segments: 6, per_part: 1, ..AUDIO };
-        let nodes = rates.iter().map(|mbps| SimNode::new(mbps * 1_000_000, *mbps)).collect();
-        let settings =
-            PlayerSettings { progress_timeout: s(1_000), memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
-        let mut sim = PlayerSim::with(settings, &[video, audio], nodes, scheme);
-        for action in actions {
-            match action {
-                Action::Run(ms) => sim.run(Duration::from_millis(ms)),
-                Action::Mode(node, mode) => sim.nodes.get_mut(&NodeId(node)).expect("there").mode = mode,
-                Action::Seek(to_s) => sim.send(Event::Seek(s(to_s))),
-                Action::Pause(true) => sim.send(Event::Pause),
-                Action::Pause(false) => sim.send(Event::Resume),
-                Action::Metadata(up) => sim.metadata = up,
-            }
-        }
-        if !matches!(sim.ended, Some(EndReason::ChunkLost { .. })) {
-            sim.nodes.values_mut().for_each(|node| node.mode = NodeMode::Up);
-            sim.metadata = true;
-            sim.send(Event::Resume);
-            sim.run(s(400));
-            prop_assert!(matches!(sim.ended, Some(EndReason::Completed)), "{:?}", sim.player.snapshot(sim.now));
-        }
-    }
 }

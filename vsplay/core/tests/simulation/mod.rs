@@ -24,6 +24,7 @@ use vsplay_core::{
 };
 
 pub(crate) const TICK: Duration = Duration::from_millis(10);
+const HALF_A_FRAME: Duration = Duration::from_millis(20);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NodeMode {
@@ -69,6 +70,9 @@ struct Transfer {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TrackShape {
+    /// If empty, the track is named by its number.
+    pub(crate) name: &'static str,
+    pub(crate) lines: u32,
     pub(crate) kind: TrackKind,
     pub(crate) segments: u32,
     pub(crate) segment_s: u64,
@@ -80,6 +84,8 @@ pub(crate) struct TrackShape {
 }
 
 pub(crate) const VIDEO: TrackShape = TrackShape {
+    name: "",
+    lines: 1080,
     kind: TrackKind::Video,
     segments: 12,
     segment_s: 10,
@@ -88,6 +94,8 @@ pub(crate) const VIDEO: TrackShape = TrackShape {
     repeats: false,
 };
 pub(crate) const AUDIO: TrackShape = TrackShape {
+    name: "",
+    lines: 0,
     kind: TrackKind::Audio,
     segments: 12,
     segment_s: 10,
@@ -96,9 +104,38 @@ pub(crate) const AUDIO: TrackShape = TrackShape {
     repeats: false,
 };
 
+/// Tracks 0, 2 and 3 are video of 4, 2 and 0.6 Mbit/s, with segments of these lengths; 1 and 4 are sound.
+pub(crate) fn ladder(length_s: u32, segments_s: [u32; 3]) -> [TrackShape; 5] {
+    let video = |name, lines, segment_s: u32, bytes_per_s: u32| TrackShape {
+        name,
+        lines,
+        segments: length_s / segment_s,
+        segment_s: segment_s.into(),
+        segment_bytes: (segment_s * bytes_per_s) as usize,
+        ..VIDEO
+    };
+    let sound = |name| TrackShape { name, segments: length_s / 10, ..AUDIO };
+    let [high, middle, low] = segments_s;
+    [
+        video("v0", 1080, high, 500_000),
+        sound("a0"),
+        video("720p", 720, middle, 250_000),
+        video("360p", 360, low, 75_000),
+        sound("a1"),
+    ]
+}
+
+/// A video track is shown from a time until the next one is.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Shown {
+    pub(crate) track: usize,
+    pub(crate) from: Duration,
+    fed_to: Duration,
+}
+
 fn segment(shape: TrackShape, no: u32) -> Segment {
     let chunk = |(i, bytes): (usize, usize)| {
-        let name = if shape.repeats { format!("{bytes}") } else { format!("{:?} {no} {i}", shape.kind) };
+        let name = if shape.repeats { format!("{bytes}") } else { format!("{:?}{} {no} {i}", shape.kind, shape.name) };
         ChunkRef { hash: Hash::of(name.as_bytes()), bytes: u32::try_from(bytes).expect("a chunk is small") }
     };
     Segment {
@@ -121,6 +158,7 @@ fn parity(name: &str, stripes: u64, segments: &[Segment]) -> Vec<StripeParity> {
 }
 
 fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>) {
+    let name = if shape.name.is_empty() { name } else { shape.name };
     let segments: Vec<_> = (0..shape.segments).map(|no| segment(shape, no)).collect();
     let mut parts = Vec::new();
     let (mut first_segment, mut stripes) = (0, 0);
@@ -141,6 +179,7 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
         duration_us: u64::from(shape.segments) * shape.segment_s * 1_000_000,
         bytes: segments.iter().map(Segment::bytes).sum(),
         segments: shape.segments,
+        height: shape.lines,
         ballot: Ballot(1),
         parts: parts.iter().map(name_part).collect(),
         ..Track::new(name, shape.kind, "h264")
@@ -150,6 +189,8 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
 
 pub(crate) struct PlayerSim {
     pub(crate) now: Duration,
+    /// Long playbacks take fewer steps.
+    pub(crate) ticks_per_s: u32,
     pub(crate) player: Player,
     pub(crate) nodes: BTreeMap<NodeId, SimNode>,
     /// Whether metadata is available.
@@ -160,6 +201,9 @@ pub(crate) struct PlayerSim {
     pub(crate) notes: Vec<LogMessage>,
     /// Everything fed since the last restart of the outputs, by track.
     pub(crate) fed: Vec<Vec<ChunkIndex>>,
+    /// Since the last restart.
+    pub(crate) shown: Vec<Shown>,
+    pub(crate) parts_asked: usize,
     pub(crate) restarts: Vec<Duration>,
     pub(crate) cancelled: u64,
     pub(crate) views: u64,
@@ -189,6 +233,7 @@ impl PlayerSim {
         Self::with(settings, shapes, nodes, SimScheme::Everywhere)
     }
 
+    /// Shapes after the second are alternatives. Node 1 is in zone `z1`, and so on.
     pub(crate) fn with(
         settings: PlayerSettings,
         shapes: &[TrackShape],
@@ -196,11 +241,12 @@ impl PlayerSim {
         scheme: SimScheme,
     ) -> Self {
         let named = shapes.iter().enumerate().map(|(i, shape)| track(*shape, &format!("t{i}"), scheme));
-        let (tracks, parts): (Vec<_>, Vec<_>) = named.unzip();
+        let (mut tracks, parts): (Vec<_>, Vec<_>) = named.unzip();
+        let alternatives = tracks.split_off(shapes.len().min(2));
         let ids: Vec<_> = (1..=u64::try_from(nodes.len()).expect("few")).map(NodeId).collect();
         let in_layout = |id: &NodeId| LayoutNode {
             id: *id,
-            zone: String::new(),
+            zone: format!("z{}", id.0),
             weight_milli: 1000,
             desired_state: DesiredState::In,
         };
@@ -218,7 +264,7 @@ impl PlayerSim {
         let source = MediaSource {
             asset: AssetId(1),
             tracks,
-            alternatives: vec![],
+            alternatives,
             placement: Placement {
                 asset: AssetId(1),
                 version: Version(1),
@@ -231,6 +277,7 @@ impl PlayerSim {
         };
         Self {
             now: Duration::ZERO,
+            ticks_per_s: 100,
             placement: source.placement.clone(),
             player: Player::new(settings.clone(), source),
             nodes: ids.into_iter().zip(nodes).collect(),
@@ -239,6 +286,8 @@ impl PlayerSim {
             ended: None,
             notes: vec![],
             fed: vec![vec![]; shapes.len()],
+            shown: vec![],
+            parts_asked: 0,
             restarts: vec![],
             cancelled: 0,
             views: 0,
@@ -265,11 +314,24 @@ impl PlayerSim {
         coded
     }
 
+    pub(crate) fn node(&mut self, id: u64) -> &mut SimNode {
+        self.nodes.get_mut(&NodeId(id)).expect("there")
+    }
+
+    /// Plays to the end, where all memory must be free again.
+    #[track_caller]
+    pub(crate) fn complete(&mut self) -> Report {
+        self.run(Duration::from_secs(1_500));
+        assert_eq!(self.ended, Some(EndReason::Completed), "{:?}", self.player.snapshot(self.now));
+        assert_eq!(self.player.reserved_bytes(), 0, "held: {:?}", self.verified.keys());
+        self.report()
+    }
+
     /// Runs for `span`, or until the playback ends.
     pub(crate) fn run(&mut self, span: Duration) {
         let until = self.now + span;
         while self.now < until && self.ended.is_none() {
-            self.now += TICK;
+            self.now += Duration::from_secs(1) / self.ticks_per_s;
             self.transfer();
             if self.outputs {
                 let consumed = std::mem::take(&mut self.unconsumed);
@@ -293,13 +355,19 @@ impl PlayerSim {
         assert!(held <= self.player.reserved_bytes(), "{held} bytes held");
         assert!(self.transfers.len() <= self.settings.concurrency, "too many in flight");
         assert!(self.player.reserved_bytes() <= self.settings.memory_bytes_max, "over the memory cap");
+        let mut played_to = self.player.position();
+        for shown in self.shown.iter().rev() {
+            let end = Duration::from_micros(self.player.track(shown.track).duration_us);
+            assert!(played_to.min(end) <= shown.fed_to, "a gap in the picture before {played_to:?}: {:?}", self.shown);
+            played_to = played_to.min(shown.from);
+        }
     }
 
     fn transfer(&mut self) {
         for (id, node) in &self.nodes {
             let open = |(_, t): &(&FetchId, &mut Transfer)| t.node == *id && t.starts <= self.now;
             let mut active: Vec<_> = self.transfers.iter_mut().filter(open).collect();
-            let share = node.rate_bps / 100 / u64::try_from(active.len().max(1)).expect("few");
+            let share = node.rate_bps / u64::from(self.ticks_per_s) / u64::try_from(active.len().max(1)).expect("few");
             for (fetch, transfer) in &mut active {
                 let fetch = **fetch;
                 if self.stored.as_ref().is_some_and(|stored| !stored.contains(&(*id, transfer.hash)))
@@ -335,7 +403,10 @@ impl PlayerSim {
 
     fn run_effect(&mut self, effect: Effect) {
         match effect {
-            Effect::FetchPart { track, no } => self.events.push(self.part(track, no)),
+            Effect::FetchPart { track, no } => {
+                self.parts_asked += 1;
+                self.events.push(self.part(track, no));
+            }
             Effect::FetchChunk { fetch, at, piece, hash, node } => {
                 assert!(!self.verified.contains_key(&piece), "fetched although buffered: {piece:?}");
                 self.asked.push((node, at));
@@ -352,10 +423,7 @@ impl PlayerSim {
                     self.verified.get(piece) == Some(&group.members[*member].hash)
                 };
                 assert!(from.iter().all(is_held), "rebuilt from chunks that are not held: {from:?}");
-                let part = self.parts[at.track].iter().rev().find(|part| part.first_segment <= at.segment);
-                let segments =
-                    part.map(|part| &part.segments[usize::try_from(at.segment - part.first_segment).expect("few")]);
-                let chunk = segments.expect("there").chunks[usize::try_from(at.chunk).expect("few")];
+                let chunk = self.segment(at).chunks[at.chunk as usize];
                 assert_eq!(group.members[member], chunk, "another chunk is rebuilt");
                 self.rebuilt += 1;
                 self.requested.insert(fetch, chunk.hash);
@@ -364,7 +432,9 @@ impl PlayerSim {
             Effect::CancelFetch { fetch } => {
                 self.cancelled += u64::from(self.transfers.remove(&fetch).is_some());
             }
-            Effect::Restart { generation, position, .. } => {
+            Effect::Restart { generation, position, tracks } => {
+                let videos = tracks.into_iter().filter(|track| self.player.track(*track).kind == TrackKind::Video);
+                self.shown = videos.map(|track| Shown { track, from: position, fed_to: position }).collect();
                 self.generation = generation;
                 self.restarts.push(position);
                 self.fed.iter_mut().for_each(Vec::clear);
@@ -378,7 +448,12 @@ impl PlayerSim {
                 _ => Event::Pong { node, latency: self.nodes[&node].latency },
             }),
             Effect::ReloadPlacement => self.events.push(Event::PlacementReloaded(self.newer.take().map(Box::new))),
-            Effect::Switch { track, .. } => self.fed[track].clear(),
+            Effect::Switch { track, from } => {
+                assert!(from >= self.player.position(), "a switch in the past");
+                self.fed[track].clear();
+                self.shown.retain(|shown| shown.from < from);
+                self.shown.push(Shown { track, from, fed_to: from });
+            }
             Effect::CountView => self.views += 1,
             Effect::Log(note) => self.notes.push(note),
             Effect::Finish(ending) => self.ended = Some(ending),
@@ -406,6 +481,21 @@ impl PlayerSim {
         }
         fed.push(at);
         self.unconsumed.push((at, generation));
+        if self.player.track(at.track).kind == TrackKind::Video {
+            let segment = self.segment(at);
+            let [start, end] = [at.chunk, at.chunk + 1].map(|chunks| {
+                let bytes: u64 = segment.chunks[..chunks as usize].iter().map(|chunk| u64::from(chunk.bytes)).sum();
+                Duration::from_micros(segment.start_us + segment.duration_us * bytes / segment.bytes())
+            });
+            let shown = self.shown.iter_mut().rfind(|shown| shown.track == at.track).expect("a track that is shown");
+            assert!(start <= shown.fed_to + HALF_A_FRAME, "a gap between {shown:?} and {at:?}");
+            shown.fed_to = shown.fed_to.max(end);
+        }
+    }
+
+    fn segment(&self, at: ChunkIndex) -> &Segment {
+        let part = self.parts[at.track].iter().rfind(|part| part.first_segment <= at.segment).expect("there");
+        &part.segments[(at.segment - part.first_segment) as usize]
     }
 
     pub(crate) fn report(&self) -> Report {
