@@ -34,6 +34,8 @@ const TARGET_PPM: u64 = 800_000;
 const RAISE_PARTS: u32 = 10;
 /// The least gain for which weights are lowered: how much less is above the target, in millionths of one node's disks.
 const RELIEF_MIN_PPM: u64 = 10_000;
+/// What is this far above the limit counts twice.
+const FAR_PPM: u64 = 20_000;
 /// Significant bits of a weight: a step is about 3 %.
 const WEIGHT_BITS: u32 = 6;
 /// Rounds of the search for new weights.
@@ -172,7 +174,8 @@ impl<'a> FillModel<'a> {
     fn lowered(&self, now: Vec<u32>) -> Vec<u32> {
         let excess = |weights: &[u32]| {
             let over = self.fills_at(weights).into_iter().flatten().map(|fill| fill.saturating_sub(self.limit));
-            over.fold(0, u64::saturating_add)
+            // two nodes a little too full are better than one far too full
+            over.map(|ppm| ppm.saturating_add(ppm.saturating_sub(FAR_PPM))).fold(0, u64::saturating_add)
         };
         let mut best = (excess(&now), now.clone());
         let enough = best.0.saturating_sub(RELIEF_MIN_PPM);
