@@ -13,8 +13,8 @@
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
 #   make nightly [MINUTES=60]   simulator, model, histories and fuzzers for so long each, and one summary of it
-#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy and gateway are, beside peers measured in the same run
-#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the four, some of its parts, or only whether it runs
+#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway and player are, beside peers measured in the same run
+#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the five, some of its parts, or only whether it runs
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
@@ -97,10 +97,10 @@ nightly: need
 fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) test --package vs-tests --test fuzz -- --nocapture
 
-# redundancy and gateway are measured with the programs that people use
+# redundancy, gateway and player are measured with the programs that people use
 bench: need
-	@$(if $(filter redundancy gateway,$(or $(BENCH),redundancy)),$(CARGO) build --release --package vsctl --package vsplay --bins)
-	@for bench in $(or $(BENCH),store cluster redundancy gateway); do \
+	@$(if $(filter redundancy gateway player,$(or $(BENCH),redundancy)),$(CARGO) build --release --package vsctl --package vsplay --bins)
+	@for bench in $(or $(BENCH),store cluster redundancy gateway player); do \
 	  $(CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done

@@ -83,7 +83,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "rebalance" -d 'Move dat
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "lab" -d 'Test the cluster\'s guarantees by injecting faults under load'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "bench" -d 'Measure the cluster against its targets'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "config" -d 'Show and change vsctl\'s own configuration'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "context" -d 'Name clusters and choose between them'
@@ -1663,43 +1663,44 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "locate" -d 'Show which nodes should hold each chunk of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "balance" -d 'Compare what nodes hold with what they should'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "status" -d 'Show the leader and every member\'s log position'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "watch" -d 'Follow the members until interrupted'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "members" -d 'List the members: who votes, who learns'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "transfer" -d 'Transfer leadership to another voter'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "status" -d 'Show the leader and every member\'s log position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "watch" -d 'Follow the members until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "members" -d 'List the members: who votes, who learns'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "transfer" -d 'Transfer leadership to another voter'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "explain" -d 'Say which failures the voters survive, and why'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
@@ -1880,12 +1881,44 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l nodes -d 'Number of voters [default: those of this cluster]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "status" -d 'Show the leader and every member\'s log position'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "watch" -d 'Follow the members until interrupted'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "members" -d 'List the members: who votes, who learns'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "transfer" -d 'Transfer leadership to another voter'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -3278,39 +3311,43 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change a setting, at once and for all nodes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from help" -f -a "reset" -d 'Reset a setting to its default'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "smart-vs-naive" -d 'Compare the player\'s schedulers on slow and failing networks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "consensus" -d 'Show a chunk\'s quorum write and a Raft round, step by step'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "netem" -d 'List the network profiles of the labs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "redundancy" -d 'Show what each scheme costs and survives'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l times -d 'How many times' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l fault -d 'How to take the leader down' -r -f -a "kill\t'Kill the process'
 freeze\t'Stop the process for a while'"
@@ -3393,8 +3430,142 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l seeds -d 'Runs for each network; at least one for each trace' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l affected -d 'How many of the three nodes have the profile' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l traces -d 'A trace, or a folder of them [default: three built in]' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l real -d 'Also play a test video from the cluster through each profile [default: 60]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l scenario -d 'What happens' -r -f -a "normal\t'One edit'
+concurrent\t'Three edits at once, through different nodes'
+node-failure\t'The leader is killed first'
+conflict\t'Two edits at once that expect the same revision'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l size -d 'Size of the library' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l downtime -d 'How much of the time each node is down' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "smart-vs-naive" -d 'Compare the player\'s schedulers on slow and failing networks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "consensus" -d 'Show a chunk\'s quorum write and a Raft round, step by step'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "netem" -d 'List the network profiles of the labs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "redundancy" -d 'Show what each scheme costs and survives'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -4096,7 +4267,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Test the cluster\'s guarantees by injecting faults under load'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
@@ -4139,6 +4310,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "transfer" -d 'Transfer leadership to another voter'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "show" -d 'Show the current and target redundancy of videos, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "set" -d 'Set the redundancy of videos, overriding the policy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "clear" -d 'Remove the override; the policy decides again'
@@ -4177,6 +4349,10 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from settings" -f -a "reset" -d 'Reset a setting to its default'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "failover" -d 'Kill the leader repeatedly and measure the failover time'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "chaos" -d 'Inject random faults under load and report which guarantees held'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "smart-vs-naive" -d 'Compare the player\'s schedulers on slow and failing networks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "consensus" -d 'Show a chunk\'s quorum write and a Raft round, step by step'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "netem" -d 'List the network profiles of the labs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from lab" -f -a "redundancy" -d 'Show what each scheme costs and survives'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "run" -d 'Measure all targets, in about two minutes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "ls" -d 'List the targets, and how each is measured'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from bench" -f -a "compare" -d 'Compare two reports'

@@ -76,6 +76,62 @@ fn promises_hold_for_minutes_with_faults_of_two_nodes_at_a_time() {
 }
 
 #[test]
+fn the_consensus_lab_shows_what_the_nodes_did() {
+    let dev = Dev::start(3);
+    for (scenario, done, refused, nodes) in
+        [("normal", 1, 0, 3), ("concurrent", 3, 0, 3), ("conflict", 1, 1, 3), ("node-failure", 1, 0, 2)]
+    {
+        let output = dev.tools().vsctl(&["lab", "consensus", "--scenario", scenario, "-o", "jsonl"]).ok();
+        let steps = output.json_lines();
+        let count = |kind: &str| steps.iter().filter(|step| step["kind"] == kind).count();
+        assert_eq!([count("done"), count("refused"), count("durable")], [done, refused, nodes], "{output}");
+        assert!(nodes == 3 || count("vote") > 0, "{output}");
+        let order = ["put", "durable", "request", "append", "send", "ack", "apply", "done"]
+            .map(|kind| steps.iter().position(|step| step["kind"] == kind));
+        assert!(order[0].is_some() && order.is_sorted(), "{output}");
+    }
+    assert!(dev.tools().ls(&[]).is_empty());
+    for (flags, expected) in [(&[][..], [3, 2, 1, 0]), (&["--nodes", "4"], [4, 3, 1, 1])] {
+        let row = dev.tools().vsctl(&[&["cluster", "explain", "--json"], flags].concat()).ok().json();
+        let keys = ["voters", "quorum", "survives_failed", "byzantine_protocol_survives_lying"];
+        assert_eq!(keys.map(|key| row[key].clone()), expected);
+    }
+    let schemes = dev.tools().vsctl(&["lab", "redundancy", "--downtime", "50", "-o", "jsonl"]).ok().json_lines();
+    assert_eq!(
+        schemes.iter().map(|row| row["unreadable"].clone()).collect::<Vec<_>>(),
+        [0.5, 0.25, 0.125, 11.0 / 32.0]
+    );
+}
+
+#[test]
+fn the_smart_scheduler_beats_round_robin() {
+    let dev = Dev::start(3);
+    let lab = |more: &[&str]| dev.tools().vsctl(&[&["lab", "smart-vs-naive", "--seeds", "3", "--json"], more].concat());
+    let report = lab(&["--real", "4"]).ok().json();
+    for (key, aim) in [("startup_gain", 0.5..1.0), ("stall_gain", 0.9..1.01), ("extra_bytes", 0.0..0.05)] {
+        let interval = &report[format!("{key}_interval")];
+        assert!(report[key].as_f64().is_some_and(|value| aim.contains(&value)), "{key}: {report:#}");
+        assert!([&interval[0], &report[key], &interval[1]].map(Value::as_f64).is_sorted(), "{report:#}");
+    }
+    let real = report["real"].as_array().expect("real runs are a list");
+    let profiles = dev.tools().vsctl(&["lab", "netem", "-o", "jsonl"]).ok().json_lines();
+    assert_eq!((profiles.len(), real.len()), (7, 14));
+    let slow = real.iter().find(|run| run["network"] == "degraded" && run["scheduler"] == "round-robin");
+    assert!(slow.expect("it was run")["throughput_mbps"].as_f64() < Some(20.0), "{real:?}");
+    assert!(dev.tools().ls(&[]).is_empty());
+
+    let trace = dev.tools().home().join("trace");
+    std::fs::write(&trace, "\u{feff}0\t3\r\n9 3\r\n").expect("the file is written");
+    let steady = lab(&["--traces", "trace"]).ok().json();
+    assert_eq!(steady["profiles"], report["profiles"], "the same seeds give the same runs");
+    assert!(steady["predictors"][0]["mean_error"].as_f64().is_some_and(|error| error < 0.01), "{steady:#}");
+    for text in ["", "5 1\n0 1", "0 0\n1 0", "0 inf\n1 1", "[{}]"] {
+        std::fs::write(&trace, text).expect("the file is written");
+        assert_eq!(lab(&["--traces", "trace"]).code, 2, "{text}");
+    }
+}
+
+#[test]
 fn a_second_lab_on_the_same_cluster_is_refused() {
     let dev = Dev::start(3);
     let mut lab = dev.tools().command("vsctl");

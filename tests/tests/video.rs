@@ -606,7 +606,7 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
     let session = node.work_dir().join("session");
     let play = format!("stty rows 30 cols 100; exec {} @last", program::path("vsplay").display());
     // the flag overrules the variable
-    let mut command = tools.terminal(&format!("{play} --color always"));
+    let mut command = tools.terminal(&format!("{play} --color always --audio off"));
     command.env("NO_COLOR", "1");
     // keys are sent once the picture is shown; until then the pipe stays open
     let mut child = command

@@ -73,7 +73,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "X", default_value = "1", value_parser = speed)]
     speed: f64,
     /// Go on where the video was left, also with --headless
-    #[arg(long, overrides_with = "no_resume", hide_short_help = true)]
+    #[arg(long, overrides_with = "no_resume", conflicts_with = "output", hide_short_help = true)]
     resume: bool,
     /// Start at the beginning, not where the video was left
     #[arg(long)]
@@ -112,10 +112,11 @@ pub(crate) struct Args {
     /// Write the state as a JSON object every second
     #[arg(long, value_name = "FILE|-", help_heading = OUTPUT)]
     status_json: Option<PathBuf>,
-    /// The dashboard as a web page [default: 127.0.0.1:8888]
+    /// Dashboard as a web page [default: 127.0.0.1:8888]
     ///
     /// Whoever reaches the address can control the player.
-    #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = SERVE_ADDR, value_parser = address, help_heading = OUTPUT)]
+    #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = SERVE_ADDR)]
+    #[arg(value_parser = address, help_heading = OUTPUT)]
     serve: Option<SocketAddr>,
     /// Play without a terminal
     #[arg(long, help_heading = OUTPUT)]

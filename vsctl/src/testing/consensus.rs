@@ -112,17 +112,22 @@ pub(crate) async fn run(ConsensusArgs { scenario }: ConsensusArgs, app: &App) ->
         cluster.inject_process_fault(leader, Blow::Kill, Duration::from_millis(LAB_MS_MAX.into())).await?;
     }
     let living = app.for_background(&endpoints);
-    let video = Box::pin(upload_ready_video(clips.next()?, "vsctl lab", "lab=consensus", &living)).await?;
-    let edits = edit(scenario, &video, &nodes, &living).await;
-    tokio::time::sleep(SETTLE_TIME).await;
-    let recorded = recorded_steps(&nodes, 0, app).await;
-    purge_test_video(video, &living).await?;
+    app.set_interrupt_message(Some("interrupted; its video is left: vsctl ls --filter tag=lab=consensus".to_owned()));
+    let played: Result<Steps, Failure> = async {
+        let video = Box::pin(upload_ready_video(clips.next()?, "vsctl lab", "lab=consensus", &living)).await?;
+        let edits = edit(scenario, &video, &nodes, &living).await;
+        tokio::time::sleep(SETTLE_TIME).await;
+        let recorded = recorded_steps(&nodes, 0, app).await;
+        purge_test_video(video, &living).await?;
+        Ok([steps, edits?, recorded?].concat())
+    }
+    .await;
     living.close().await;
     if kills {
         cluster.inject_process_fault(leader, Blow::Kill, Duration::ZERO).await?;
         cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
     }
-    output::list(&app.style, &STEPS, &rows([steps, edits?, recorded?].concat()), None)?;
+    output::list(&app.style, &STEPS, &rows(played?), None)?;
     Ok(Exit::Ok)
 }
 
@@ -162,7 +167,7 @@ async fn edit(scenario: Scenario, video: &str, nodes: &[(NodeId, Client)], app: 
         match app.call_node("EditVideo", client.meta().edit_video(request)).await {
             Ok(_) => Ok([sent, own_step("done", *id, "is told that it is done, by")]),
             Err(failure) if failure.code.exit_status() == Exit::Conflict => {
-                Ok([sent, own_step("refused", *id, "is told that the video has changed meanwhile, by")])
+                Ok([sent, own_step("refused", *id, "is told of a conflict, by")])
             }
             Err(failure) => Err(failure),
         }
@@ -210,19 +215,19 @@ fn describe(step: &Step, earlier: usize) -> String {
     match step.kind.as_str() {
         "put" => format!("sends chunk {:.8} to {peer}: {detail}", step.chunk),
         "durable" => format!(
-            "hears that {peer} has hashed and synced it: copy {}{}",
+            "hears that {peer} has synced it: copy {}{}",
             earlier + 1,
             if earlier == 1 { ", a quorum" } else { "" }
         ),
-        "failed" => format!("cannot write it to {peer}: {detail}"),
+        "failed" => format!("cannot write it to {peer}: {}", detail.rsplit(": ").next().unwrap_or_default()),
         "vote" => format!("asked {peer} for its vote: {detail}"),
         "append" => format!("appends the edit to its log as entry {entries}"),
         "send" => format!("sends entry {entries} to {peer}, as leader of {detail}"),
         "ack" => format!("hears that {peer} has synced entry {entries}"),
         "apply" => format!(
             "applies entry {entries}{}{}",
-            if earlier == 0 { ", which a majority has" } else { "" },
-            if detail == "Rejected" { ": the edit is refused" } else { "" }
+            if earlier == 0 { ": a majority has it" } else { "" },
+            if detail == "Rejected" { "; refused" } else { "" }
         ),
         _ => format!("{detail} {peer}"),
     }

@@ -89,7 +89,7 @@ impl Tools {
         Ok(command.spawn()?)
     }
 
-    fn command(&self, name: &str) -> BenchResult<Command> {
+    pub(crate) fn command(&self, name: &str) -> BenchResult<Command> {
         let program = Path::new(env!("CARGO_BIN_EXE_vsd")).with_file_name(name);
         if !program.is_file() {
             return Err(format!("{} is missing; build it first, as `make bench` does", program.display()).into());

@@ -6,6 +6,8 @@ use vs_core::{id::NodeId, read::ReadPlan, score::PRIOR_MBPS};
 
 use crate::{event::ChunkIndex, picker::Candidate, player::Player, state::Fetch};
 
+/// The bytes of a chunk that playback waits for count this often: another fetch on its node would delay it.
+const AWAITED_WEIGHT: u64 = 8;
 const RELIABILITY_MIN: f64 = 0.05;
 /// A fetch is judged after this time and a few round trips, as if it had received at least this part.
 const OBSERVATION_S: f64 = 0.1;
@@ -25,6 +27,8 @@ impl Player {
         let prior_bps = measured.fold(PRIOR_MBPS * 1e6, f64::max);
         // a node that was slow gets another chance while the buffer can bear it
         let may_explore = self.ahead() >= self.settings.low_water;
+        let weighted_bytes =
+            |fetch: &Fetch| fetch.missing_bytes() * if self.slack_s(fetch.at) > 0.0 { 1 } else { AWAITED_WEIGHT };
         let candidate = |id: &NodeId| {
             let node = self.nodes.get(*id).filter(|node| !node.is_excluded(now) && !tried.contains(id))?;
             let rate_bps = match may_explore && node.is_measurement_old(now) {
@@ -33,7 +37,7 @@ impl Player {
                     node.throughput.estimate_bps().unwrap_or(prior_bps) * node.score.reliability.max(RELIABILITY_MIN)
                 }
             };
-            let queued: u64 = self.fetches.values().filter(|fetch| fetch.node == *id).map(Fetch::missing_bytes).sum();
+            let queued: u64 = self.fetches.values().filter(|fetch| fetch.node == *id).map(weighted_bytes).sum();
             let zone = self.placement.zone(*id);
             let cost = self.settings.costs_per_gib.iter().rfind(|(name, _)| name == zone || *name == id.to_string());
             Some(Candidate {

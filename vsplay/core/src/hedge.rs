@@ -10,7 +10,7 @@ use vs_core::id::NodeId;
 use crate::{
     buffer::{BufferSlot, FetchAttempts},
     event::{ChunkIndex, Effect, FetchId, LogMessage},
-    picker::Candidate,
+    picker::{Candidate, fastest},
     player::Player,
     scheduler::{FetchRequest, GroupMember},
     state::Fetch,
@@ -163,8 +163,4 @@ impl Player {
         let useful = self.counters.bytes_fetched.saturating_sub(self.counters.bytes_wasted + self.counters.hedge_bytes);
         (extra * 100 / EXTRA_PERCENT_MAX) as f64 <= useful as f64 + credit
     }
-}
-
-pub(crate) fn fastest(candidates: Vec<Candidate>) -> Option<Candidate> {
-    candidates.into_iter().min_by(|a, b| a.completion_s.total_cmp(&b.completion_s))
 }

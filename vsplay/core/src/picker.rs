@@ -55,6 +55,10 @@ pub(crate) struct Candidate {
     pub(crate) is_in_other_zone: bool,
 }
 
+pub(crate) fn fastest(candidates: Vec<Candidate>) -> Option<Candidate> {
+    candidates.into_iter().min_by(|a, b| a.completion_s.total_cmp(&b.completion_s))
+}
+
 pub(crate) trait NodePicker: Debug + Send + Sync {
     /// `candidates` are in the order of placement, which differs from chunk to chunk. The chunk is due in `slack_s`.
     fn pick(&mut self, candidates: &[Candidate], slack_s: f64) -> Option<NodeId>;

@@ -17,7 +17,7 @@ use vs_core::{
 use crate::{
     buffer::{BufferSlot, FetchAttempts},
     event::{BufferKey, ChunkIndex, Effect, FetchFailure, FetchId, StripeIndex},
-    hedge::fastest,
+    picker::fastest,
     player::Player,
     settings::{
         RETRY_BACKOFF, RETRY_BACKOFF_MAX, STALL_TIMEOUT, STALL_TIMEOUT_LAST_NODE, STALL_TIMEOUT_LOW_BUFFER,

@@ -63,9 +63,12 @@ impl Target {
                 (start + Duration::from_secs_f64(skip / fps), options)
             }
             Self::Sound { speed } => {
-                // one `atempo` keeps the pitch from 0.5 to 2
-                let tempo =
-                    if speed == 1.0 { "anull".to_owned() } else { format!("atempo={0},atempo={0}", speed.sqrt()) };
+                // `atempo` keeps the pitch, and goes down to 0.5
+                let tempo = match speed {
+                    1.0 => "anull".to_owned(),
+                    0.5.. => format!("atempo={speed}"),
+                    _ => format!("atempo=0.5,atempo={}", speed * 2.0),
+                };
                 let options = format!(
                     "-map 0:a:0 -af asetpts=PTS-{}/TB,atrim=start=0,\
                      aresample={SAMPLE_RATE}:async=1:min_hard_comp=0.02:first_pts=0,{tempo},apad=pad_dur=0.05 -ac 2 -f s16le",

@@ -70,7 +70,7 @@ pub(crate) struct Engine {
     outputs: Outputs,
     pub(crate) presenter: Option<Presenter>,
     /// What the user has not been told yet.
-    pub(crate) notices: Vec<String>,
+    pub(crate) notices: VecDeque<String>,
     memory_bytes_max: u64,
     pub(crate) log: VecDeque<LogLine>,
     pub(crate) reader: Arc<VideoReader>,
@@ -136,7 +136,7 @@ impl Engine {
             events,
             buffered: Arc::new(Mutex::new(buffered)),
             presenter: (options.player == PlayerKind::Builtin).then(Presenter::default),
-            notices: Vec::new(),
+            notices: VecDeque::new(),
             memory_bytes_max,
             transfers: HashMap::new(),
             errors: VecDeque::new(),
@@ -255,11 +255,11 @@ impl Engine {
 
     fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes, done: Event) {
         let stored = self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
-        self.dispatch(done);
         if let Some(Err(error)) = stored {
             self.notify(&format!("the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"));
             self.dispatch(Event::LimitBytes(self.memory_bytes_max));
         }
+        self.dispatch(done);
     }
 
     fn record_error(&mut self, at: ChunkIndex, error: ChunkError) {

@@ -72,7 +72,7 @@ impl Presenter {
         };
         let heard = self.speaker.get_or_insert_with(Speaker::open).advance(player, decoder);
         self.is_silent = heard.is_err();
-        heard.map_err(|reasons| format!("neither PulseAudio nor pw-cat, aplay or ffplay can play\n{reasons}"))
+        heard.map_err(|reasons| format!("no output works; the log says why\n{reasons}"))
     }
 
     /// Waits until every decoder is reaped.

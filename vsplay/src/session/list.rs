@@ -1,11 +1,15 @@
 //! The videos to play in turn, and the prefetch of the next one.
 
-use std::{collections::VecDeque, time::Instant};
+use std::{
+    collections::VecDeque,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use tokio::{sync::oneshot, task::JoinHandle};
 use vs_client::connect::Client;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::{ErrorCode, Exit, Failure},
     limit::PAGE_ITEMS_MAX,
     text::fold,
 };
@@ -17,6 +21,8 @@ use crate::playback::{engine::Engine, open::Library};
 pub(super) struct PlayList {
     library: Library,
     videos: VecDeque<String>,
+    /// The last video that could not be opened. It decides the exit code.
+    skipped: Option<Failure>,
     /// The engine of the first of them, which fetches until the sender is dropped.
     prefetch: Option<(oneshot::Sender<()>, JoinHandle<Option<Engine>>)>,
 }
@@ -27,7 +33,7 @@ impl PlayList {
             Some(folder) => videos_in(folder.trim_end_matches('/'), &library).await?,
             None => library.options.videos.clone(),
         };
-        Ok(Self { library, videos: videos.into(), prefetch: None })
+        Ok(Self { library, videos: videos.into(), prefetch: None, skipped: None })
     }
 
     /// Begins to fetch the next video once all the rest of this one is buffered.
@@ -49,14 +55,34 @@ impl PlayList {
     }
 
     pub(super) async fn next(&mut self, began: Instant) -> Result<Option<Engine>, Failure> {
-        let Some(video) = self.videos.pop_front() else { return Ok(None) };
+        let mut notices = Vec::new();
+        while let Some(video) = self.videos.pop_front() {
+            let opened = self.open(&video, began).await;
+            // --start is for the first video
+            Arc::make_mut(&mut self.library.options).settings.start = Duration::ZERO;
+            match opened {
+                Ok(mut engine) => {
+                    notices.iter().for_each(|notice: &String| engine.notify(notice));
+                    return Ok(Some(engine));
+                }
+                Err(failure) if matches!(failure.code.exit_status(), Exit::Unavailable) => return Err(failure),
+                Err(failure) => {
+                    notices.push(format!("skipped {video}: {}", failure.what));
+                    self.skipped = Some(failure);
+                }
+            }
+        }
+        self.skipped.take().map_or(Ok(None), Err)
+    }
+
+    async fn open(&mut self, video: &str, began: Instant) -> Result<Engine, Failure> {
         if let Some(task) = self.prefetch.take().map(|(_, task)| task)
             && let Ok(Some(mut engine)) = task.await
         {
             engine.dispatch(Event::Resume);
-            return Ok(Some(engine));
+            return Ok(engine);
         }
-        self.library.open(&video, began).await.map(Some)
+        self.library.open(video, began).await
     }
 }
 

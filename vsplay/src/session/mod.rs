@@ -12,7 +12,10 @@ use futures::{
     FutureExt,
     future::{BoxFuture, OptionFuture},
 };
-use tokio::time::{Interval, MissedTickBehavior, interval};
+use tokio::{
+    signal::unix::{Signal, SignalKind, signal},
+    time::{Interval, MissedTickBehavior, interval},
+};
 use vs_client::cli::{self, ClientConfig, ColorWhen};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -51,7 +54,7 @@ pub(crate) async fn run(options: Options, connection: &ClientConfig, began: Inst
         return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
             .hint(format!("play without one: `vsplay --headless {video}`")));
     }
-    let (options, mut signal) = (Arc::new(options), cli::shutdown_signal().boxed());
+    let (mut signal, options) = (stop_signal(options.player.program().is_some()).boxed(), Arc::new(options));
     let connect = async {
         let (cluster, connecting) = (connection.failover_client(), Instant::now());
         cluster.client(connection.timeout.value).await?;
@@ -105,6 +108,7 @@ impl Session {
         loop {
             let next = tokio::select! {
                 next = self.list.next(began) => next?,
+                Some(exit) = OptionFuture::from(self.dashboard.as_mut().map(Dashboard::wait_for_quit)) => return Ok(exit),
                 exit = &mut self.signal => return Ok(exit),
             };
             let Some(mut engine) = next else { return Ok(Exit::Ok) };
@@ -252,6 +256,15 @@ impl Session {
             eprintln!("{}", summary(&report));
         }
         Ok(())
+    }
+}
+
+/// A hang-up must not leave an external player behind.
+async fn stop_signal(has_child: bool) -> Exit {
+    let mut hang_ups = has_child.then(|| signal(SignalKind::hangup()).ok()).flatten();
+    tokio::select! {
+            exit = cli::shutdown_signal() => exit,
+            Some(_) = OptionFuture::from(hang_ups.as_mut().map(Signal::recv)) => Exit::Terminated,
     }
 }
 

@@ -1,11 +1,12 @@
 //! The connection to the terminal.
 //!
 //! Buffers on the way, as those of ssh, take seconds of output, and the answer to a key would wait behind it. So each write
-//! ends with a status request, and the next waits for the answer. That also measures the line.
+//! ends with a status request, and the next waits for any answer that is overdue. That also measures the line.
 //!
 //! Invariant: the terminal is restored when its [`Terminal`] is dropped, and on a panic of any thread.
 
 use std::{
+    collections::VecDeque,
     fs::File,
     io::{self, IsTerminal, Read, Write},
     os::fd::AsFd,
@@ -36,6 +37,8 @@ const BEGIN_UPDATE: &[u8] = b"\x1b[?2026h";
 const END_UPDATE: &[u8] = b"\x1b[?2026l";
 const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+/// A shorter one is simply waited for.
+const ROUND_TRIP_MIN: Duration = Duration::from_millis(5);
 const RESTORE_TIMEOUT: Duration = Duration::from_millis(500);
 /// An escape that nothing follows for this long is the key.
 const ESCAPE_TIMEOUT_MS: u8 = 50;
@@ -45,7 +48,7 @@ const WRITE_TIME: Duration = Duration::from_millis(50);
 /// A shorter write tells little about the rate. It is also the least budget.
 const SAMPLE_BYTES_MIN: usize = 300;
 const SAMPLE_DECAY: f64 = 0.7;
-/// Images are too much for a line if its first write, or so many in a row, take this long.
+/// Images are too much for a line that was never fast, or on which so many writes in a row take this long.
 const SLOW_WRITE: Duration = Duration::from_millis(150);
 const SLOW_WRITES: u32 = 3;
 
@@ -62,9 +65,13 @@ pub(crate) struct Line {
     output: File,
     /// When each status request was answered.
     answers: Receiver<Instant>,
-    /// When the request was sent that is not answered yet. Some terminals never answer.
-    asked: Option<Instant>,
+    /// The writes that are not answered yet: when each began, and its bytes.
+    open: VecDeque<(Instant, usize)>,
+    /// None while the terminal does not answer, as some never do.
+    last_answer: Option<Instant>,
     round_trip: Duration,
+    was_fast: bool,
+    has_been_slow: bool,
     /// Bytes and seconds of the latest writes.
     recent: (f64, f64),
     slow_writes: u32,
@@ -90,15 +97,18 @@ impl Terminal {
         }));
         let has_sixel = terminal.has_sixel.clone();
         thread::Builder::new().name("keys".to_owned()).spawn(move || read(input, &pressed, &answered, &has_sixel))?;
-        let asked = Some(Instant::now());
+        let open = [(Instant::now(), 0)].into();
         output.write_all(&[ENTER, STATUS_REQUEST].concat())?;
         let mut line = Line {
             output,
             answers,
-            asked,
+            open,
+            last_answer: None,
+            was_fast: false,
+            has_been_slow: false,
             round_trip: Duration::MAX,
             recent: (0.0, 0.0),
-            slow_writes: SLOW_WRITES - 1,
+            slow_writes: 0,
         };
         line.wait_for_answer(FIRST_ANSWER_TIMEOUT);
         Ok((terminal, line))
@@ -145,45 +155,74 @@ fn read(mut input: File, keys: &UnboundedSender<KeyEvent>, answers: &Sender<Inst
 }
 
 impl Line {
-    /// Returns when the terminal has shown it.
+    /// Returns when the next write would not have to queue.
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        self.wait_for_answer(Duration::ZERO);
-        let (began, asks) = (Instant::now(), self.asked.is_none());
+        while self.wait_for_answer(Duration::ZERO) {}
+        let (began, asks) = (Instant::now(), self.last_answer.is_some());
         self.output.write_all(&[BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat())?;
-        let mut took = began.elapsed();
         if asks {
-            self.asked = Some(began);
-            self.wait_for_answer(ANSWER_TIMEOUT);
-            took = began.elapsed().saturating_sub(self.round_trip);
+            self.open.push_back((began, bytes.len()));
+        } else {
+            self.measure(bytes.len(), began.elapsed());
         }
-        if bytes.len() >= SAMPLE_BYTES_MIN / 2 {
-            self.recent =
-                (self.recent.0 * SAMPLE_DECAY + bytes.len() as f64, self.recent.1 * SAMPLE_DECAY + took.as_secs_f64());
-            self.slow_writes = if took > SLOW_WRITE { self.slow_writes + 1 } else { 0 };
-        }
+        // a long and fast line has several frames on their way
+        self.wait_for_writes_older_than(if self.is_fast() {
+            self.round_trip.saturating_sub(ROUND_TRIP_MIN)
+        } else {
+            Duration::ZERO
+        });
         Ok(())
     }
 
-    fn wait_for_answer(&mut self, timeout: Duration) {
-        if let Ok(answered) = self.answers.recv_timeout(timeout)
-            && let Some(asked) = self.asked.take()
-        {
-            self.round_trip = self.round_trip.min(answered - asked);
+    fn wait_for_writes_older_than(&mut self, age: Duration) {
+        while self.last_answer.is_some() && self.open.front().is_some_and(|(began, _)| began.elapsed() >= age) {
+            if !self.wait_for_answer(ANSWER_TIMEOUT) {
+                self.last_answer = None;
+            }
         }
+    }
+
+    fn wait_for_answer(&mut self, timeout: Duration) -> bool {
+        let Ok(answered) = self.answers.recv_timeout(timeout) else { return false };
+        if let Some((began, bytes)) = self.open.pop_front() {
+            self.round_trip = self.round_trip.min(answered - began);
+            let line_free = self.last_answer.replace(answered).unwrap_or(began);
+            self.measure(bytes, answered - line_free.max(began + self.round_trip));
+        }
+        true
+    }
+
+    fn measure(&mut self, bytes: usize, took: Duration) {
+        if bytes < SAMPLE_BYTES_MIN / 2 {
+            return;
+        }
+        self.recent = (self.recent.0 * SAMPLE_DECAY + bytes as f64, self.recent.1 * SAMPLE_DECAY + took.as_secs_f64());
+        self.was_fast |= self.is_fast();
+        if self.slow_writes < SLOW_WRITES {
+            self.slow_writes = if took > SLOW_WRITE { self.slow_writes + 1 } else { 0 };
+        }
+        self.has_been_slow |= took > SLOW_WRITE;
+    }
+
+    fn is_fast(&self) -> bool {
+        self.recent.0 > self.recent.1 * FAST_BYTES_PER_SECOND
     }
 
     /// How long the next write may be.
     #[allow(clippy::cast_possible_truncation, reason = "below the rate of a fast line")]
     pub(crate) fn budget_bytes(&self) -> usize {
         let rate = self.recent.0 / self.recent.1;
-        if rate >= FAST_BYTES_PER_SECOND {
-            usize::MAX
-        } else {
-            ((rate * WRITE_TIME.as_secs_f64()) as usize).max(SAMPLE_BYTES_MIN)
-        }
+        if self.is_fast() { usize::MAX } else { ((rate * WRITE_TIME.as_secs_f64()) as usize).max(SAMPLE_BYTES_MIN) }
     }
 
     pub(crate) fn is_too_slow_for_images(&self) -> bool {
-        self.slow_writes >= SLOW_WRITES
+        self.slow_writes >= SLOW_WRITES || (self.has_been_slow && !self.was_fast)
+    }
+}
+
+/// Or the shell would get the last answers as keys.
+impl Drop for Line {
+    fn drop(&mut self) {
+        self.wait_for_writes_older_than(Duration::ZERO);
     }
 }

@@ -15,7 +15,7 @@ use vs_core::{
     media::picture::Picture,
     text::sanitize,
 };
-use vsplay_core::{event::Event, picture::Frame, report::ms};
+use vsplay_core::{event::Event, picture::Frame, report::ms, snapshot::PlaybackState};
 
 use super::{
     arrange::{layout_panes, split_video},
@@ -123,7 +123,7 @@ impl Dashboard {
 
     /// Before the first event of a video, so that its first quality fits the screen.
     pub(crate) fn begin(&mut self, engine: &mut Engine) {
-        (self.has_frame, self.drawn) = (false, None);
+        (self.has_frame, self.drawn) = (false, Instant::now().checked_sub(REDRAW_INTERVAL));
         self.place_picture(engine);
     }
 
@@ -137,6 +137,21 @@ impl Dashboard {
             _ = self.resized.recv() => Input::Resized,
             _ = self.hung_up.recv() => Input::Gone,
             _ = self.aborted.recv() => Input::Gone,
+        }
+    }
+
+    /// Between videos, keys can only end the program.
+    pub(crate) async fn wait_for_quit(&mut self) -> Exit {
+        loop {
+            match self.next_input().await {
+                Input::Gone => return Exit::Ok,
+                Input::Resized => self.screen = screen(),
+                Input::Key(key) => match keys::command(key, self.view) {
+                    Some(Command::Quit) => return Exit::Ok,
+                    Some(Command::Interrupt) => return Exit::Interrupted,
+                    _ => {}
+                },
+            }
         }
     }
 
@@ -267,9 +282,13 @@ impl Dashboard {
         let is_urgent = self.drawn.is_none();
         if is_due {
             self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
-            if let Some(notice) = engine.notices.drain(..).next_back() {
-                self.message = Some((Instant::now(), notice));
-            }
+            // the answer to a key comes at once, and other notices in turn
+            let notice = match self.message {
+                _ if is_urgent => engine.notices.drain(..).next_back(),
+                None => engine.notices.pop_front(),
+                Some(_) => None,
+            };
+            self.message = notice.map(|notice| (Instant::now(), notice)).or(self.message.take());
             (self.subtitles, self.drawn) = (subtitles, Some(Instant::now()));
             self.place_picture(engine);
         }
@@ -280,7 +299,8 @@ impl Dashboard {
 
     fn scene(&self, engine: &Engine, monitor: &Monitor) -> Scene {
         let (consensus, nodes) = monitor.cluster(engine);
-        let text = || VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| "buffering …".to_owned()));
+        let waiting = if engine.player.state() == PlaybackState::Starting { "buffering …" } else { "" };
+        let text = || VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()));
         Scene {
             screen: self.screen,
             title: sanitize(&engine.manifest.video.title),

@@ -108,7 +108,7 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
         }
         if !out.is_empty() {
             line.write(&out)?;
-            lock(mailbox).is_too_slow_for_images |= line.is_too_slow_for_images();
+            lock(mailbox).is_too_slow_for_images = line.is_too_slow_for_images();
         }
     }
 }

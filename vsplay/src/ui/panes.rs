@@ -206,13 +206,15 @@ fn download_counts(snapshot: &PlaybackSnapshot) -> String {
     )
 }
 
+const BAR_COLUMNS_MAX: usize = 24;
+
 fn download_row<'a>(fetch: &Download, width: u16, theme: Theme) -> Line<'a> {
     #[allow(clippy::cast_precision_loss, reason = "a chunk is small")]
     let part = fetch.received_bytes as f64 / fetch.total_bytes.max(1) as f64;
     let name = format!(" seg {:<3} {:<6} c{:<2} ", fetch.segment, truncate(&fetch.track, 6), fetch.chunk);
     let tail = format!(" {:>3.0}% {:>4} ms ", part * 100.0, fetch.elapsed.as_millis());
     let node = format!("{:<3} ", fetch.node.to_string());
-    let room = usize::from(width).saturating_sub(name.chars().count() + tail.len() + node.len());
+    let room = usize::from(width).saturating_sub(name.chars().count() + tail.len() + node.len()).min(BAR_COLUMNS_MAX);
     Line::from(vec![
         Span::raw(name),
         Span::styled(node, theme.strong()),

@@ -68,7 +68,8 @@ function show(status) {
   table('downloads', status.downloads.slice(0, 6).map((one) =>
     [one.track, one.segment, one.chunk, one.node, `${Math.round(100 * one.received_bytes / one.total_bytes)} %`,
       `${one.elapsed_ms} ms`]));
-  table('members', (consensus?.members ?? []).map((member) => [member.id, member.state, member.match, member.lag]));
+  table('members', (consensus?.members ?? []).map((member) =>
+    [member.id, member.state, member.match ?? member.commit, member.lag]));
 }
 
 for (const type of ['pointerdown', 'pointerup', 'pointercancel']) {

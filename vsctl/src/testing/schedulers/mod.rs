@@ -47,7 +47,8 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "PATH")]
     traces: Option<PathBuf>,
     /// Also play a test video from the cluster through each profile [default: 60]
-    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60", value_parser = clap::value_parser!(u32).range(4..=600))]
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60")]
+    #[arg(value_parser = clap::value_parser!(u32).range(4..=600))]
     real: Option<u32>,
 }
 
@@ -88,7 +89,7 @@ pub(crate) async fn run(args: CompareArgs, app: &App) -> anyhow::Result<Exit> {
         ))),
         simulate("step", Scenario::Step, seeds),
     )?;
-    let report = Report::new(&profiles, &traces, &step, groups.values().flatten(), real);
+    let report = Report::new(args.affected, &profiles, &traces, &step, groups.values().flatten(), real);
     output::item(&app.style, &REPORTS, &report, |_, style| report.render(style)).map(|()| Exit::Ok)
 }
 

@@ -142,6 +142,8 @@ pub(super) struct Report {
     /// Over all profiles and traces.
     #[serde(flatten)]
     gains: Gains,
+    /// How many of the three nodes have a profile.
+    affected: u8,
     profiles: Vec<NetworkRow>,
     traces: Vec<NetworkRow>,
     step: NetworkRow,
@@ -202,6 +204,7 @@ fn percent(row: &Value, key: &str) -> String {
 
 impl Report {
     pub(super) fn new<'a>(
+        affected: u8,
         profiles: &[Runs],
         traces: &[Runs],
         step: &Runs,
@@ -216,6 +219,7 @@ impl Report {
         };
         Self {
             gains: Gains::of(&profiles.iter().chain(traces).flat_map(|runs| runs.seeds.clone()).collect::<Vec<_>>()),
+            affected,
             profiles: profiles.iter().map(NetworkRow::new).collect(),
             traces: traces.iter().map(NetworkRow::new).collect(),
             step: NetworkRow::new(step),
@@ -234,7 +238,11 @@ impl Report {
         let least = |row: &MeanRow| format!("{} {:.1} s", row.scheduler, row.buffer_min_ms as f64 / 1e3);
         let least: Vec<_> = self.step.schedulers.iter().map(least).collect();
         let mut parts = vec![
-            format!("Means of the simulated runs\n{}", output::table(style, &MEANS, &means)),
+            format!(
+                "Means of the simulated runs; the profile is on {} of 3 nodes\n{}",
+                self.affected,
+                output::table(style, &MEANS, &means)
+            ),
             format!(
                 "Least buffer after one node steps down to {STEP_MBPS} Mbit/s at {STEP_S} s\n{}\n",
                 least.join(", ")
@@ -243,7 +251,10 @@ impl Report {
             format!("Smart against round-robin, with 95 % intervals\n{}", output::table(style, &GAINS, &gains)),
         ];
         if !self.real.is_empty() {
-            parts.push(format!("Real runs\n{}", output::table(style, &MEANS, &self.real)));
+            parts.push(format!(
+                "Real runs; START_MS includes the start and exit of the process\n{}",
+                output::table(style, &MEANS, &self.real)
+            ));
         }
         parts.join("\n")
     }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::{Frame, Palette, Rgb, move_to, push_number};
+use super::frame::{Frame, Palette, Rgb, move_to, push_number};
 
 /// From dark to bright.
 const ASCII_RAMP: &[u8; 16] = b"  ..,:;-=+*xo#%@";
@@ -10,6 +10,7 @@ const ASCII_RAMP: &[u8; 16] = b"  ..,:;-=+*xo#%@";
 const INVISIBLE: u32 = 9;
 /// What a cell takes with a move of the cursor and both colours.
 const CELL_BYTES_MAX: usize = 54;
+const ASCII_CELL_BYTES_MAX: usize = 12;
 const RESET: &[u8] = b"\x1b[m";
 
 #[derive(Clone, Copy, Debug)]
@@ -115,8 +116,9 @@ impl Canvas {
         let is_whole = out.len() - start <= bytes_max;
         if !is_whole {
             out.truncate(start);
+            let cell_bytes = if matches!(self.glyphs, Glyphs::Ascii) { ASCII_CELL_BYTES_MAX } else { CELL_BYTES_MAX };
             changes.sort_by_key(|(_, _, difference)| Reverse(*difference));
-            changes.truncate(bytes_max.saturating_sub(RESET.len()) / CELL_BYTES_MAX);
+            changes.truncate(bytes_max.saturating_sub(RESET.len()) / cell_bytes);
             changes.sort_by_key(|(at, _, _)| *at);
             self.write(&changes, columns, out);
         }

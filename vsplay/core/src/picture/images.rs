@@ -2,7 +2,7 @@
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 
-use super::{Frame, push_number};
+use super::frame::{Frame, push_number};
 
 /// Removes the image and frees its memory.
 pub const KITTY_DELETE: &[u8] = b"\x1b_Ga=d,d=I,i=1,q=2\x1b\\";

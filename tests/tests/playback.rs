@@ -1,0 +1,52 @@
+//! `vsplay` in real time while nodes fail (AVL-2).
+
+use std::fs;
+
+use serde_json::Value;
+use vs_tests::{
+    Cluster,
+    media::{Clip, repeated_numbered},
+    program,
+    storage::{Video, await_healthy},
+    wait::wait_for,
+};
+
+const VIDEO_BYTES: u64 = 12 << 20;
+
+#[test]
+fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
+    let mut cluster = Cluster::start(5, &[]);
+    let (tools, dir) = (cluster.any_node(), cluster.work_dir());
+    let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
+        Video::store(&tools, &repeated_numbered(Clip::Standard, VIDEO_BYTES, number, &dir), &["--redundancy", scheme])
+    });
+    await_healthy(&tools, &videos.each_ref());
+    let leader = cluster.await_leader();
+    let status = |video: &Video| {
+        serde_json::from_str::<Value>(fs::read_to_string(video.path.with_extension("status")).ok()?.lines().last()?)
+            .ok()
+    };
+    let players = videos.each_ref().map(|video| {
+        let mut player = tools.command("vsplay");
+        player.args([&video.id, "--headless", "--speed", "3", "--report"]).arg(video.path.with_extension("report"));
+        program::start(player.arg("--status-json").arg(video.path.with_extension("status")), None)
+    });
+    wait_for("both to play", || {
+        videos.iter().try_for_each(|video| (status(video)?["state"] == "playing").then_some(()))
+    });
+    let frozen = cluster.others(leader)[0];
+    cluster.kill(leader);
+    cluster.freeze(frozen);
+    let fetched = videos.each_ref().map(|video| wait_for("a status", || status(video)?["bytes_fetched"].as_u64()));
+    for ((video, player), before) in videos.iter().zip(players).zip(fetched) {
+        let _ = player.wait().ok();
+        video.assert_played(&video.path.with_extension("report"));
+        let last = status(video).expect("there is a status");
+        assert_eq!(last["rebuffer_count"], 0, "{last}");
+        assert!(
+            last["bytes_fetched"].as_u64() > Some(before + before / 4),
+            "{before} bytes came before the faults: {last}"
+        );
+    }
+    cluster.thaw(frozen);
+}

@@ -1,0 +1,69 @@
+//! A terminal of 200x50 that draws nothing, behind a line with an endless buffer.
+
+use std::{
+    fs::File,
+    io::{Read, Write},
+    process::{Child, Command},
+    sync::mpsc,
+    thread,
+    time::{Duration, Instant},
+};
+
+use nix::pty::{Winsize, openpty};
+
+use crate::common::BenchResult;
+
+const STATUS_REQUEST: &str = "\x1b[5n";
+
+pub(crate) struct Terminal {
+    pub(crate) child: Child,
+    keys: File,
+    /// All that came before each status request.
+    pub(crate) updates: mpsc::Receiver<String>,
+}
+
+impl Terminal {
+    pub(crate) fn open(command: &mut Command, bytes_per_s: f64) -> BenchResult<Self> {
+        let pty = openpty(Some(&Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 }), None)?;
+        command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
+        let child = command.stdin(pty.slave.try_clone()?).stdout(pty.slave).spawn()?;
+        let keys = File::from(pty.master);
+        let (mut output, mut answers) = (keys.try_clone()?, keys.try_clone()?);
+        let ((buffer, line), (shown, updates)) = (mpsc::channel::<Vec<u8>>(), mpsc::channel());
+        thread::spawn(move || {
+            let (mut block, mut update) = (vec![0; 1 << 16], Vec::new());
+            while let Ok(count @ 1..) = output.read(&mut block) {
+                update.extend_from_slice(&block[..count]);
+                if update.ends_with(STATUS_REQUEST.as_bytes()) {
+                    let _ = buffer.send(std::mem::take(&mut update));
+                }
+            }
+        });
+        thread::spawn(move || {
+            for update in line {
+                thread::sleep(Duration::from_secs_f64(update.len() as f64 / bytes_per_s));
+                let _ = answers.write_all(b"\x1b[0n");
+                let _ = shown.send(String::from_utf8(update).unwrap_or_default());
+            }
+        });
+        Ok(Self { child, keys, updates })
+    }
+
+    /// Milliseconds from a key to its answer.
+    pub(crate) fn press(&mut self, key: &str, is_answer: impl Fn(&str) -> bool) -> BenchResult<f64> {
+        self.updates.try_iter().for_each(drop);
+        let began = Instant::now();
+        self.keys.write_all(key.as_bytes())?;
+        while !is_answer(
+            &self.updates.recv_timeout(Duration::from_secs(10).checked_sub(began.elapsed()).ok_or("no answer")?)?,
+        ) {}
+        Ok(began.elapsed().as_secs_f64() * 1e3)
+    }
+}
+
+impl Drop for Terminal {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
