@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
-# With `players`, also those of tests/browser.
+# With `players`, also those of tests/browser and of the sound and mpv tests of vsplay.
 set -euo pipefail
 
 packages=()
@@ -14,6 +14,8 @@ if [ "${1:-}" = players ]; then
   command -v chromium >/dev/null || command -v chromium-browser >/dev/null || packages+=(chromium)
   command -v ffplay >/dev/null || packages+=(ffmpeg)
   command -v mpv >/dev/null || packages+=(mpv)
+  command -v pulseaudio >/dev/null || packages+=(pulseaudio)
+  command -v parec >/dev/null || packages+=(pulseaudio-utils)
   command -v node >/dev/null || packages+=(nodejs)
   command -v npm >/dev/null || packages+=(npm)
 fi

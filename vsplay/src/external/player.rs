@@ -15,7 +15,7 @@ use vs_core::{
 };
 use vsplay_core::event::Event;
 
-use super::{hls::HlsServer, mpv};
+use super::{dash::DashServer, mpv};
 use crate::{
     decode::ffmpeg::read_stderr,
     ffplay::read_clock,
@@ -34,7 +34,7 @@ const FFPLAY_ARGS: &str = "-v error -stats -autoexit";
 pub(crate) struct ExternalPlayer {
     program: &'static str,
     child: Child,
-    server: HlsServer,
+    server: DashServer,
     events: mpsc::UnboundedReceiver<Event>,
     /// None for ffplay, which takes no commands.
     ipc: Option<(mpsc::UnboundedSender<Value>, AbortOnDropHandle<std::io::Result<()>>)>,
@@ -55,7 +55,7 @@ impl ExternalPlayer {
                 .because(error)
                 .hint(format!("install it: `sudo apt install {package}`"))
         };
-        let server = HlsServer::start(engine).await?;
+        let server = DashServer::start(engine).await?;
         let socket_dir = tempfile::tempdir()
             .map_err(|error| Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error))?;
         let socket = socket_dir.path().join("mpv");
@@ -144,7 +144,7 @@ impl ExternalPlayer {
     }
 }
 
-fn arguments(engine: &Engine, options: &Options, server: &HlsServer, socket: &Path) -> Vec<String> {
+fn arguments(engine: &Engine, options: &Options, server: &DashServer, socket: &Path) -> Vec<String> {
     let title = sanitize(&engine.manifest.video.title);
     let start_s = Some(engine.player.position().as_secs_f64()).filter(|start_s| *start_s > 0.0);
     let is_mpv = options.player == PlayerKind::Mpv;

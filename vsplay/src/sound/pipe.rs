@@ -3,6 +3,7 @@
 use std::{
     convert::Infallible,
     io,
+    pin::pin,
     process::Stdio,
     time::{Duration, Instant},
 };
@@ -24,6 +25,8 @@ const LEAD_S: f64 = 0.3;
 /// No sound card is this much faster than the clock.
 const DRIFT_MAX: f64 = 1.01;
 const LEAD_POLL: Duration = Duration::from_millis(5);
+/// The last words of a program say more than a broken pipe.
+const MESSAGE_WAIT: Duration = Duration::from_millis(500);
 
 #[derive(Debug)]
 pub(super) struct Program {
@@ -60,12 +63,16 @@ impl Program {
         command.args(self.args.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut child = command.kill_on_drop(true).spawn()?;
         let (stdin, stderr) = child.stdin.take().zip(child.stderr.take()).ok_or(io::ErrorKind::BrokenPipe)?;
-        let result = tokio::select! {
-        message = read_clock(stderr, |seconds| lock(stream).set_played(seconds)) => Err(io::Error::other(message)),
-        result = self.write(stdin, stream) => result,
+        let mut message = pin!(read_clock(stderr, |seconds| lock(stream).set_played(seconds)));
+        let error = tokio::select! {
+            message = &mut message => io::Error::other(message),
+            Err(error) = self.write(stdin, stream) => match timeout(MESSAGE_WAIT, message).await {
+                Ok(message) if !message.is_empty() => io::Error::other(message),
+                _ => error,
+            },
         };
         child.kill().await?;
-        result
+        Err(error)
     }
 
     async fn write(&self, mut stdin: ChildStdin, stream: &SharedStream) -> io::Result<Infallible> {

@@ -1,122 +1,21 @@
 //! The dashboard on a pseudo-terminal: keys, signals, and restoring the terminal.
 
-use std::{
-    fs::File,
-    io::{Read, Write},
-    os::fd::OwnedFd,
-    process::{Child, Stdio},
-    sync::{Arc, Mutex, atomic::Ordering},
-    time::{Duration, Instant},
-};
+use std::sync::atomic::Ordering;
 
-use crate::fake::{FakeCluster, Fault, TrackData, VIDEO_ID, clip};
-use nix::{
-    fcntl::{FcntlArg, FdFlag, fcntl},
-    pty::{Winsize, openpty},
-    sys::signal::{Signal, kill},
-    unistd::Pid,
-};
+use nix::sys::signal::Signal;
 use vs_core::manifest::TrackKind;
+
+use crate::{
+    clips,
+    fake::{FakeCluster, Fault, TrackData, VIDEO_ID},
+    machine::{has_tools, is_reaped, wait_until},
+    terminal::{Line, Terminal},
+};
 
 /// Leaves the alternate screen.
 const LEAVE: &str = "\u{1b}[?1049l";
 const SHOW_CURSOR: &str = "\u{1b}[?25h";
 const HIDE_CURSOR: &str = "\u{1b}[?25l";
-const COLUMNS: u16 = 100;
-const ROWS: u16 = 30;
-
-/// The screen after this output: cursor moves, clearing and text; other sequences are ignored.
-fn screen(output: &str) -> String {
-    let mut cells = vec![vec![' '; COLUMNS.into()]; ROWS.into()];
-    let (mut row, mut column) = (0usize, 0usize);
-    let mut rest = output;
-    while let Some(c) = rest.chars().next() {
-        rest = &rest[c.len_utf8()..];
-        let Some(sequence) = rest.strip_prefix('[').filter(|_| c == '\u{1b}') else {
-            if let Some(cell) = cells.get_mut(row).and_then(|row| row.get_mut(column)) {
-                *cell = c;
-            }
-            column += unicode_width::UnicodeWidthChar::width(c).unwrap_or(0);
-            continue;
-        };
-        let Some(end) = sequence.find(|c: char| c.is_ascii_alphabetic()) else { break };
-        let numbers: Vec<usize> = sequence[..end].split(';').map(|number| number.parse().unwrap_or(0)).collect();
-        match (&sequence[end..=end], numbers.as_slice()) {
-            ("H", [line, at]) => (row, column) = (line.saturating_sub(1), at.saturating_sub(1)),
-            ("J", _) => cells.iter_mut().for_each(|row| row.fill(' ')),
-            _ => {}
-        }
-        rest = &sequence[end + 1..];
-    }
-    cells.into_iter().map(|row| row.into_iter().collect::<String>() + "\n").collect()
-}
-
-struct Terminal {
-    child: Child,
-    keys: File,
-    output: Arc<Mutex<Vec<u8>>>,
-}
-
-impl Terminal {
-    fn open(fake: &FakeCluster, args: &[&str]) -> Self {
-        let size = Winsize { ws_row: ROWS, ws_col: COLUMNS, ws_xpixel: 0, ws_ypixel: 0 };
-        let pty = openpty(Some(&size), None).expect("a pseudo-terminal");
-        // A terminal that the program itself holds open would never hang up.
-        fcntl(&pty.master, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).expect("a flag");
-        let copy = |fd: &OwnedFd| fd.try_clone().expect("a descriptor");
-        let mut command = fake.command(args);
-        command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
-        command.stdin(Stdio::from(copy(&pty.slave))).stdout(Stdio::from(copy(&pty.slave)));
-        let child = command.stderr(Stdio::from(pty.slave)).spawn().expect("vsplay runs");
-        let output = Arc::new(Mutex::new(Vec::new()));
-        let mut screen = File::from(copy(&pty.master));
-        let received = output.clone();
-        std::thread::spawn(move || {
-            let mut piece = [0; 4096];
-            while let Ok(count @ 1..) = screen.read(&mut piece) {
-                received.lock().expect("not poisoned").extend_from_slice(&piece[..count]);
-            }
-        });
-        Self { child, keys: File::from(pty.master), output }
-    }
-
-    fn text(&self) -> String {
-        String::from_utf8_lossy(&self.output.lock().expect("not poisoned")).into_owned()
-    }
-
-    /// Waits until `text` is on the screen.
-    fn wait_for(&self, text: &str) {
-        let began = Instant::now();
-        while !screen(&self.text()).contains(text) {
-            assert!(began.elapsed() < Duration::from_secs(10), "no `{text}` in\n{}", screen(&self.text()));
-            std::thread::sleep(Duration::from_millis(20));
-        }
-    }
-
-    fn press(&mut self, keys: &str) {
-        self.keys.write_all(keys.as_bytes()).expect("writable");
-    }
-
-    /// Waits for the end; returns the exit code and all output.
-    fn end(mut self) -> (Option<i32>, String) {
-        let began = Instant::now();
-        loop {
-            if let Some(status) = self.child.try_wait().expect("a child") {
-                std::thread::sleep(Duration::from_millis(100));
-                return (status.code(), self.text());
-            }
-            assert!(began.elapsed() < Duration::from_secs(10), "still running:\n{}", screen(&self.text()));
-            std::thread::sleep(Duration::from_millis(20));
-        }
-    }
-}
-
-impl Drop for Terminal {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
 
 fn video() -> Vec<TrackData> {
     vec![
@@ -136,12 +35,12 @@ fn quitting_restores_the_terminal() {
     for key in ["q", "\u{1b}"] {
         let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
         terminal.wait_for("PLAYING");
+        terminal.wait_for("no sound");
         terminal.press(key);
         let (code, text) = terminal.end();
         assert_eq!(code, Some(0));
         assert_restored(&text);
         assert!(text.contains("Big \\u{1b}[31mBuck\\u{202e}"), "control characters in titles are escaped");
-        assert!(text.contains("plays no sound"));
     }
 }
 
@@ -156,7 +55,7 @@ fn signals_restore_the_terminal() {
     assert_restored(&text);
     let terminal = Terminal::open(&fake, &[VIDEO_ID]);
     terminal.wait_for("PLAYING");
-    kill(Pid::from_raw(i32::try_from(terminal.child.id()).expect("small")), Signal::SIGTERM).expect("alive");
+    terminal.process.signal(Signal::SIGTERM);
     let (code, text) = terminal.end();
     assert_eq!(code, Some(143));
     assert_restored(&text);
@@ -208,53 +107,35 @@ fn playback_survives_a_metadata_outage_and_status_shows_its_age() {
 
 #[test]
 fn video_is_drawn_and_every_decoder_is_reaped() {
-    let Some(clip) = clip(20) else { return };
-    let fake = FakeCluster::start(vec![clip], 1);
+    if !has_tools(&["ffmpeg"]) {
+        return;
+    }
+    let fake = FakeCluster::start(vec![clips::pattern()], 1);
     fake.nodes[0].rate.store(150_000, Ordering::Relaxed);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     terminal.wait_for("▀");
-    let id = terminal.child.id();
-    let first = decoder_of(id, &[]);
+    let first = decoder_of(&terminal, &[]);
     // A larger pane and a seek each start a new decoder.
     terminal.press("\t");
-    let second = decoder_of(id, &[&first]);
+    let second = decoder_of(&terminal, &[&first]);
     terminal.press("8");
-    let third = decoder_of(id, &[&first, &second]);
+    let third = decoder_of(&terminal, &[&first, &second]);
     terminal.press("q");
     assert_eq!(terminal.end().0, Some(0));
-    assert!([first, second, third].iter().all(|id| parent_of(id).is_none()), "every decoder is reaped");
+    assert!([first, second, third].iter().all(|id| is_reaped(id)), "every decoder is reaped");
 }
 
 /// Waits for a single running decoder that is not one of `previous`.
-fn decoder_of(id: u32, previous: &[&String]) -> String {
-    let began = Instant::now();
-    loop {
-        if let [one] = children_of(id).as_slice()
-            && !previous.contains(&one)
-        {
-            return one.clone();
-        }
-        assert!(began.elapsed() < Duration::from_secs(10), "no decoder");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
-/// Child processes, unreaped ones included.
-fn children_of(id: u32) -> Vec<String> {
-    let all = std::fs::read_dir("/proc").expect("a Linux machine").flatten();
-    let names = all.filter_map(|entry| entry.file_name().into_string().ok());
-    names.filter(|name| parent_of(name) == Some(id)).collect()
-}
-
-fn parent_of(id: &str) -> Option<u32> {
-    let stat = std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
-    // The process name in parentheses may contain anything.
-    stat.rsplit_once(") ")?.1.split(' ').nth(1)?.parse().ok()
+fn decoder_of(terminal: &Terminal, previous: &[&String]) -> String {
+    wait_until(|| match terminal.process.children().as_slice() {
+        [one] if !previous.contains(&one) => Ok(one.clone()),
+        all => Err(format!("the decoders are {all:?}")),
+    })
 }
 
 #[test]
 fn decoding_error_is_shown_and_playback_continues() {
-    if clip(1).is_none() {
+    if !has_tools(&["ffmpeg"]) {
         return;
     }
     // Short enough to be fed at once: ffmpeg reports the error only at the end of its input.
@@ -264,4 +145,83 @@ fn decoding_error_is_shown_and_playback_continues() {
     terminal.wait_for("00:00:03");
     terminal.press("q");
     assert_eq!(terminal.end().0, Some(0));
+}
+
+#[test]
+fn terminal_that_never_answers_is_drawn_on() {
+    let fake = FakeCluster::start(video(), 1);
+    let mut terminal = Terminal::run(&fake.command(&[VIDEO_ID]), Line { is_mute: true, ..Line::default() });
+    terminal.wait_for("00:00:01");
+    terminal.press(" ");
+    terminal.wait_for("PAUSED");
+    assert_restored(&terminal.quit());
+}
+
+#[test]
+fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
+    if !has_tools(&["ffmpeg"]) {
+        return;
+    }
+    let fake = FakeCluster::start(vec![clips::pattern()], 1);
+    let saved = fake.machine.path("state/v-stack/positions").join(VIDEO_ID);
+    let open_at = |args: &[&str], position: &str| {
+        let mut terminal = Terminal::open(&fake, args);
+        terminal.wait_for("PLAYING");
+        terminal.press(" ");
+        terminal.wait_for("PAUSED");
+        terminal.wait_for(position);
+        terminal
+    };
+    for (from, key, to, is_closed) in [("00:00:0", "3", 12, true), ("00:00:1", "5", 20, false)] {
+        let mut terminal = open_at(&[VIDEO_ID], from);
+        let first = decoder_of(&terminal, &[]);
+        terminal.press(key);
+        let decoder = decoder_of(&terminal, &[&first]);
+        if is_closed {
+            terminal.hang_up()
+        } else {
+            terminal.process.signal(Signal::SIGHUP)
+        }
+        let (code, text) = terminal.end();
+        assert_eq!(code, Some(0));
+        assert!(is_reaped(&decoder));
+        assert_eq!(std::fs::read_to_string(&saved).expect("a position"), format!("{to}000\n"));
+        if !is_closed {
+            assert_restored(&text);
+        }
+    }
+    let output = fake.play(&["--headless", "--no-clock", "-O", "-", VIDEO_ID]);
+    assert!(output.stdout == fake.track("v0"), "an output is whole");
+    open_at(&[VIDEO_ID], "00:00:2").quit();
+    open_at(&["--no-resume", VIDEO_ID], "00:00:0").quit();
+    assert!(!saved.exists(), "a position at the start is forgotten");
+}
+
+#[test]
+fn keys_change_speed_tracks_and_nodes() {
+    let noise = |name, kind| TrackData::noise(name, kind, 30, 2_000, 5_000);
+    let more = vec![noise("360p", TrackKind::Video), noise("a1-deu", TrackKind::Audio), clips::subtitles()];
+    let fake = FakeCluster::start([video(), more].concat(), 2);
+    let mut terminal = Terminal::open(&fake, &["--status-json", "status", "--audio", "off", "-Q", "v0", VIDEO_ID]);
+    terminal.wait_for("PLAYING");
+    for (keys, text) in
+        [("]]", "1.50x"), ("[[[", "0.75x"), (" 0s", "Tom & Jerry"), ("5", "Later words"), ("a", "video: 360p")]
+    {
+        terminal.press(keys);
+        terminal.wait_for(text);
+    }
+    assert!(!terminal.screen().text().contains("Jerry"));
+    terminal.press("s##n\u{1b}[Bx");
+    terminal.wait_for("excluded");
+    let served = |node: usize| fake.nodes[node].served.load(Ordering::Relaxed);
+    let before = [0, 1].map(served);
+    terminal.press("0");
+    wait_until(|| (served(0) >= before[0] + 28).then_some(()).ok_or("n1 does not serve the new buffer"));
+    assert!(served(1) <= before[1] + 4, "n2 only finishes what was in flight");
+    terminal.quit();
+    let status = fake.machine.read("status");
+    assert!(
+        status.lines().last().is_some_and(|last| last.contains(r#""speed":0.75,"tracks":["360p","a1-deu"]"#)),
+        "{status}"
+    );
 }

@@ -36,7 +36,11 @@ use vs_wire::v1::{
     meta_server::{Meta, MetaServer},
 };
 
+use crate::machine::Machine;
+
 pub(crate) const VIDEO_ID: &str = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35";
+/// A second video with the same tracks.
+pub(crate) const OTHER_ID: &str = "1b2c3d4e-5b7d-4c9a-9e21-0d4f6b8a7c35";
 const ASSET: u64 = 7;
 const STRIPED: Scheme = Scheme::Erasure { data: 3, parity: 2 };
 
@@ -58,7 +62,9 @@ pub(crate) struct TrackData {
     pub(crate) kind: TrackKind,
     pub(crate) init: Vec<u8>,
     pub(crate) segments: Vec<Vec<u8>>,
-    pub(crate) segment_ms: u64,
+    /// When each segment ends.
+    pub(crate) ends_us: Vec<u64>,
+    pub(crate) height: u32,
 }
 
 impl TrackData {
@@ -69,8 +75,9 @@ impl TrackData {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             state.to_be_bytes()[0]
         };
+        let ends_us = (1..=segments).map(|no| no * segment_ms * 1000).collect();
         let segments = (0..segments).map(|_| (0..bytes).map(|_| byte()).collect()).collect();
-        Self { name, kind, init: b"init".repeat(20), segments, segment_ms }
+        Self { name, kind, init: b"init".repeat(20), segments, ends_us, height: 360 }
     }
 
     pub(crate) fn bytes(&self) -> Vec<u8> {
@@ -97,6 +104,8 @@ pub(crate) struct FakeCluster {
     pub(crate) views: Arc<AtomicU64>,
     sources: Vec<TrackData>,
     runtime: tokio::runtime::Runtime,
+    /// Where the player runs.
+    pub(crate) machine: Machine,
 }
 
 impl FakeCluster {
@@ -111,6 +120,7 @@ impl FakeCluster {
     }
 
     fn with_scheme(sources: Vec<TrackData>, nodes: usize, scheme: Scheme) -> Self {
+        let machine = Machine::new();
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("runtime");
         let (tracks, chunks) = build(&sources, scheme);
@@ -143,7 +153,7 @@ impl FakeCluster {
             tokio::spawn(server);
             (addr, started)
         });
-        Self { meta_addr, nodes, metadata_up, views, sources, runtime }
+        Self { meta_addr, nodes, metadata_up, views, sources, runtime, machine }
     }
 
     pub(crate) fn set_fault(&self, node: usize, fault: Fault) {
@@ -157,9 +167,8 @@ impl FakeCluster {
 
     /// `vsplay` with these arguments, connected to this cluster.
     pub(crate) fn command(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_vsplay"));
+        let mut command = self.machine.command(env!("CARGO_BIN_EXE_vsplay"));
         command.args(["-e", &self.meta_addr.to_string()]).args(args);
-        command.env("VSPLAY_CONFIG", "/nonexistent/config.toml").env_remove("VSPLAY_ENDPOINT");
         command
     }
 
@@ -167,8 +176,9 @@ impl FakeCluster {
         self.command(args).output().expect("vsplay runs")
     }
 
-    pub(crate) fn stop(self) {
+    pub(crate) fn stop(self) -> Machine {
         self.runtime.shutdown_background();
+        self.machine
     }
 }
 
@@ -198,7 +208,8 @@ fn parity(first: u64, segments: &[Segment], chunks: &mut HashMap<String, Vec<u8>
 fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, Vec<u8>>) -> Built {
     const SEGMENTS_PER_PART: usize = 2;
     let mut segments = Vec::new();
-    for (no, bytes) in (0u64..).zip(&source.segments) {
+    let mut start_us = 0;
+    for (&end_us, bytes) in source.ends_us.iter().zip(&source.segments) {
         let mut rest = bytes.as_slice();
         let mut refs = Vec::new();
         for length in chunk_lengths(bytes.len(), CHUNK_BYTES_MAX) {
@@ -208,8 +219,8 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
             chunks.insert(hash.to_string(), chunk.to_vec());
             refs.push(ChunkRef { hash, bytes: u32::try_from(length).expect("small") });
         }
-        let us = source.segment_ms * 1000;
-        segments.push(Segment { start_us: no * us, duration_us: us, chunks: refs });
+        segments.push(Segment { start_us, duration_us: end_us - start_us, chunks: refs });
+        start_us = end_us;
     }
     let mut parts = Vec::new();
     for (no, group) in (0..).zip(segments.chunks(SEGMENTS_PER_PART)) {
@@ -234,14 +245,18 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         name: source.name.to_owned(),
         kind: source.kind,
         codec: "h264".to_owned(),
-        language: (source.kind == TrackKind::Audio).then(|| "eng".to_owned()),
+        language: source
+            .name
+            .split_once('-')
+            .filter(|_| source.kind != TrackKind::Video)
+            .map(|(_, code)| code.to_owned()),
         transcoded_from: None,
-        width: 640,
-        height: 360,
+        width: source.height * 16 / 9,
+        height: source.height,
         fps_milli: 25_000,
         sample_rate: 0,
         channels: 0,
-        duration_us: source.segment_ms * 1000 * u64::try_from(source.segments.len()).expect("small"),
+        duration_us: start_us,
         bytes: u64::try_from(source.bytes().len()).expect("small"),
         segments: u32::try_from(source.segments.len()).expect("small"),
         chunks: 0,
@@ -376,11 +391,12 @@ impl Meta for Metadata {
     async fn get_manifest(&self, request: Request<v1::GetManifestRequest>) -> RpcResult<v1::Manifest> {
         self.check()?;
         let name = request.into_inner().video;
-        if name.len() < 4 || !VIDEO_ID.starts_with(&name) {
+        let Some(id) = [VIDEO_ID, OTHER_ID].into_iter().find(|id| name.len() >= 4 && id.starts_with(&name)) else {
             let failure = Failure::new(ErrorCode::NotFound, format!("no video `{name}`"));
             return Err(vs_wire::status_from_failure(&failure));
-        }
-        Ok(self.manifest.clone().into())
+        };
+        let video = self.manifest.video.clone().map(|video| v1::Video { id: id.to_owned(), ..video });
+        Ok(v1::Manifest { video, ..self.manifest.clone() }.into())
     }
 
     async fn get_fragments(&self, _: Request<v1::GetFragmentsRequest>) -> RpcResult<v1::GetFragmentsResponse> {
@@ -434,7 +450,8 @@ impl Meta for Metadata {
 
     async fn count_view(&self, request: Request<v1::CountViewRequest>) -> RpcResult<v1::CountViewResponse> {
         self.check()?;
-        self.views.fetch_add(u64::from(request.into_inner().video == VIDEO_ID), Ordering::Relaxed);
+        self.views
+            .fetch_add(u64::from([VIDEO_ID, OTHER_ID].contains(&request.get_ref().video.as_str())), Ordering::Relaxed);
         Ok(v1::CountViewResponse {}.into())
     }
 
@@ -478,30 +495,4 @@ impl Cluster for Metadata {
         });
         Ok(tonic::Response::new(Box::pin(every_second)))
     }
-}
-
-/// A test video made by ffmpeg, with a segment per fragment; none if ffmpeg is missing.
-pub(crate) fn clip(seconds: u64) -> Option<TrackData> {
-    const SEGMENT_S: u64 = 2;
-    let input = format!("testsrc2=size=320x180:rate=25:duration={seconds}");
-    let output = Command::new("ffmpeg")
-        .args(["-nostdin", "-loglevel", "error", "-f", "lavfi", "-i", &input])
-        .args(["-c:v", "libx264", "-pix_fmt", "yuv420p", "-g", "50", "-sc_threshold", "0"])
-        .args(["-movflags", "+frag_keyframe+empty_moov+default_base_moof", "-f", "mp4", "pipe:1"])
-        .output()
-        .ok()?;
-    let (mut init, mut segments) = (Vec::new(), Vec::<Vec<u8>>::new());
-    let mut rest = output.stdout.as_slice();
-    while rest.len() >= 8 {
-        let length = u32::from_be_bytes(rest[..4].try_into().ok()?);
-        let (whole, after) = rest.split_at(usize::try_from(length).ok()?);
-        match &whole[4..8] {
-            b"ftyp" | b"moov" => init.extend_from_slice(whole),
-            b"moof" => segments.push(whole.to_vec()),
-            b"mdat" => segments.last_mut()?.extend_from_slice(whole),
-            _ => {}
-        }
-        rest = after;
-    }
-    Some(TrackData { name: "v0", kind: TrackKind::Video, init, segments, segment_ms: SEGMENT_S * 1000 })
 }

@@ -201,10 +201,10 @@ fn errors_have_documented_exit_codes() {
         assert!(stderr(&output).starts_with("error: ") && stderr(&output).contains(message), "{}", stderr(&output));
     }
     let addr = fake.meta_addr;
-    fake.stop();
-    let mut vsplay = std::process::Command::new(env!("CARGO_BIN_EXE_vsplay"));
+    let machine = fake.stop();
+    let mut vsplay = machine.command(env!("CARGO_BIN_EXE_vsplay"));
     vsplay.args(["-e", &addr.to_string(), "--headless", "--timeout", "2s", VIDEO_ID]);
-    let output = vsplay.env("VSPLAY_CONFIG", "/nonexistent/config.toml").output().expect("runs");
+    let output = vsplay.output().expect("runs");
     assert_eq!(output.status.code(), Some(7), "{}", stderr(&output));
 }
 

@@ -1,4 +1,5 @@
-//! The selected tracks as HLS on loopback, under a path that nobody can guess.
+//! The selected tracks as DASH on loopback, under a path that nobody can guess. Not as HLS: with MP4 segments, ffmpeg 5.1
+//! reads garbage after a seek.
 //!
 //! Chunks come from the player's buffer. What is asked for outside of it, as programs do to probe, is fetched on the spot.
 
@@ -42,7 +43,7 @@ const BUFFER_WAIT_MAX: Duration = Duration::from_secs(20);
 const BUFFER_POLL: Duration = Duration::from_millis(10);
 
 #[derive(Debug)]
-pub(super) struct HlsServer {
+pub(super) struct DashServer {
     pub(super) url: String,
     pub(super) subtitles_url: Option<String>,
     /// The times that the player fetches.
@@ -58,7 +59,7 @@ struct Source {
     chunks: ChunkClient,
 }
 
-impl HlsServer {
+impl DashServer {
     pub(super) async fn start(engine: &Engine) -> Result<Self, Failure> {
         let mut timelines = Vec::new();
         for track in engine.tracks.iter() {
@@ -73,6 +74,7 @@ impl HlsServer {
         let secret = format!("/{:032x}", rand::random::<u128>());
         let base = format!("http://{}{secret}", listener.local_addr().map_err(failed)?);
         let window = watch::Sender::default();
+        let manifest = manifest(&timelines);
         let source = Source {
             timelines,
             buffered: engine.buffered.clone(),
@@ -80,10 +82,10 @@ impl HlsServer {
             reader: engine.reader.clone(),
             chunks: ChunkClient::new(),
         };
-        let routes = Router::new().route("/master.m3u8", get(master(engine))).route("/{track}/{file}", get(file));
+        let routes = Router::new().route("/video.mpd", get(manifest)).route("/{track}/{file}", get(file));
         let app = Router::new().nest(&secret, routes).with_state(Arc::new(source));
         Ok(Self {
-            url: format!("{base}/master.m3u8"),
+            url: format!("{base}/video.mpd"),
             subtitles_url: engine.player.selected_of(TrackKind::Subtitle).map(|track| format!("{base}/{track}/0.vtt")),
             window,
             _task: AbortOnDropHandle::new(tokio::spawn(axum::serve(listener, app).into_future())),
@@ -91,26 +93,28 @@ impl HlsServer {
     }
 }
 
-fn master(engine: &Engine) -> String {
-    let bps = engine.tracks.iter().map(|track| track.bytes).sum::<u64>() * 8 / engine.player.end().as_secs().max(1);
-    let (sound, group) = match engine.player.selected_of(TrackKind::Audio) {
-        Some(1) => {
-            ("#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID=\"a\",NAME=\"sound\",DEFAULT=YES,URI=\"1/index.m3u8\"\n", ",AUDIO=\"a\"")
-        }
-        _ => ("", ""),
-    };
-    format!("#EXTM3U\n{sound}#EXT-X-STREAM-INF:BANDWIDTH={bps}{group}\n0/index.m3u8\n")
+fn manifest(timelines: &[TrackTimeline]) -> String {
+    let media = timelines.iter().enumerate().filter(|(_, timeline)| timeline.track().kind != TrackKind::Subtitle);
+    // ffmpeg would cut a fraction off
+    let seconds =
+        media.clone().map(|(_, timeline)| timeline.track().duration_us.div_ceil(1_000_000)).max().unwrap_or(0);
+    let sets: String = media.map(|(index, timeline)| adaptation_set(index, timeline)).collect();
+    format!(
+        "<MPD xmlns='urn:mpeg:dash:schema:mpd:2011' profiles='urn:mpeg:dash:profile:isoff-live:2011' type='static' \
+         minBufferTime='PT2S' mediaPresentationDuration='PT{seconds}S'><Period>{sets}</Period></MPD>"
+    )
 }
 
-fn playlist(timeline: &TrackTimeline) -> String {
-    let seconds = (0..).map_while(|no| timeline.segment(no)).map(|(segment, _)| segment.duration_us as f64 / 1e6);
-    let longest = seconds.clone().fold(1.0, f64::max).ceil();
-    let segments: Vec<_> =
-        seconds.enumerate().map(|(no, seconds)| format!("#EXTINF:{seconds:.6},\n{no}.m4s\n")).collect();
+fn adaptation_set(index: usize, timeline: &TrackTimeline) -> String {
+    let track = timeline.track();
+    let (kind, bps) = (track.kind.as_str(), track.bytes * 8 / (track.duration_us / 1_000_000).max(1));
+    let segments = (0..).map_while(|no| timeline.segment(no));
+    let times: String =
+        segments.map(|(segment, _)| format!("<S t='{}' d='{}'/>", segment.start_us, segment.duration_us)).collect();
     format!(
-        "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXT-X-TARGETDURATION:{longest}\n\
-         #EXT-X-MAP:URI=\"init.mp4\"\n{}#EXT-X-ENDLIST\n",
-        segments.concat()
+        "<AdaptationSet mimeType='{kind}/mp4'><Representation id='{index}' bandwidth='{bps}'>\
+         <SegmentTemplate timescale='1000000' startNumber='0' initialization='{index}/init.mp4' media='{index}/$Number$.m4s'>\
+         <SegmentTimeline>{times}</SegmentTimeline></SegmentTemplate></Representation></AdaptationSet>"
     )
 }
 
@@ -120,7 +124,6 @@ async fn file(
 ) -> Result<Response, StatusCode> {
     let timeline = source.timelines.get(track).ok_or(StatusCode::NOT_FOUND)?;
     let no = match name.split('.').next().unwrap_or_default() {
-        "index" => return Ok(playlist(timeline).into_response()),
         "init" => return Ok(timeline.track().init.clone().into_response()),
         no => no.parse().map_err(|_| StatusCode::NOT_FOUND)?,
     };

@@ -1,0 +1,100 @@
+//! `--player mpv|ffplay`, with the real programs and without window or sound.
+
+use std::time::Duration;
+
+use serde_json::json;
+use vs_core::manifest::TrackKind;
+
+use crate::{
+    clips,
+    fake::{FakeCluster, OTHER_ID, TrackData, VIDEO_ID},
+    machine::{has_tools, wait_until},
+    served::{Served, number},
+};
+
+/// Writes down what mpv has decoded: the times of picture and sound, and the subtitle.
+const WITNESS: &str = r#"
+mp.add_periodic_timer(0.05, function()
+    local file = io.open("witness", "w")
+    file:write(mp.command_native({"expand-text", "${=time-pos} ${=audio-pts} ${=estimated-vf-fps} ${sub-text}"}))
+    file:close()
+end)"#;
+
+fn cluster_with(program: &str) -> Option<FakeCluster> {
+    has_tools(&["ffmpeg", program]).then(|| {
+        let fake = FakeCluster::start([clips::flash_and_beep(), vec![clips::subtitles()]].concat(), 1);
+        fake.machine.install(program);
+        fake
+    })
+}
+
+#[track_caller]
+fn assert_plays_from(player: &Served, from_ms: u64) {
+    let near = player.wait_for(|status| (from_ms + 100..from_ms + 1_500).contains(&number(status, "position_ms")));
+    let later_ms = number(&near, "position_ms") + 500;
+    player.wait_for(|status| {
+        status["state"] == "playing" && (later_ms..later_ms + 1_500).contains(&number(status, "position_ms"))
+    });
+}
+
+#[test]
+fn mpv_is_followed_and_steered() {
+    let Some(fake) = cluster_with("mpv") else { return };
+    std::fs::write(fake.machine.path("witness.lua"), WITNESS).expect("writable");
+    std::fs::write(fake.machine.path("mpv.conf"), fake.machine.read("mpv.conf") + "script=witness.lua\n")
+        .expect("writable");
+    let player = Served::start(
+        &mut fake.command(&["--player", "mpv", "--start", "13", "--subs", "eng", VIDEO_ID, OTHER_ID, VIDEO_ID]),
+    );
+    for (seconds, subtitle) in [(13_u32, "Jerry"), (31, "Later"), (3, "Jerry")] {
+        if seconds != 13 {
+            player.seek((seconds * 1000).into());
+        }
+        assert_plays_from(&player, (seconds * 1000).into());
+        wait_until(|| {
+            let seen = fake.machine.read("witness");
+            let is_near = |time: f64| (0.3..4.0).contains(&(time - f64::from(seconds)));
+            match seen.split(' ').flat_map(str::parse).collect::<Vec<f64>>()[..] {
+                [picture, sound, _fps] if is_near(picture) && is_near(sound) && seen.contains(subtitle) => Ok(()),
+                _ => Err(format!("after {seconds} s mpv has {seen}")),
+            }
+        });
+    }
+    player.act("pause");
+    let paused_ms = number(&player.wait_for(|status| status["state"] == "paused"), "position_ms");
+    std::thread::sleep(Duration::from_millis(400));
+    player.wait_for(|status| number(status, "position_ms").abs_diff(paused_ms) < 200);
+    player.json("POST /api/control", r#"{"action":"audio","track":"off"}"#, 400);
+    player.control(json!({ "action": "speed", "speed": 2 }));
+    player.act("resume");
+    player.wait_for(|status| status["speed"] == 2.0 && status["state"] == "playing");
+    player.seek(39_000);
+    player.wait_for(|status| status["video"] == OTHER_ID && number(status, "position_ms") % 1000 > 200);
+    // A seek past the end is not taken for quitting.
+    player.seek(60_000);
+    player.wait_for(|status| status["video"] == VIDEO_ID);
+    player.quit();
+}
+
+#[test]
+fn ffplay_is_followed_to_the_end() {
+    let Some(fake) = cluster_with("ffplay") else { return };
+    let player = Served::start(&mut fake.command(&["--player", "ffplay", "--start", "37", VIDEO_ID, OTHER_ID]));
+    assert_plays_from(&player, 37_000);
+    assert!(player.json("POST /api/control", r#"{"action":"pause"}"#, 400).to_string().contains("own window"));
+    player.wait_for(|status| status["video"] == OTHER_ID);
+    player.quit();
+}
+
+#[test]
+fn missing_or_failing_program_is_an_error() {
+    let fake = FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 5, 2_000, 1000)], 1);
+    fake.machine.install_script("ffplay", "echo no display >&2");
+    for (program, code, text) in [("mpv", 13, "apt install mpv"), ("ffplay", 1, "no display")] {
+        let output = fake.play(&["--headless", "--player", program, VIDEO_ID]);
+        assert!(
+            output.status.code() == Some(code) && String::from_utf8_lossy(&output.stderr).contains(text),
+            "{output:?}"
+        );
+    }
+}
