@@ -1,17 +1,33 @@
-//! `vsplay` in real time while nodes fail (AVL-2).
+//! `vsplay` on real nodes: while they fail (AVL-2), and with lists.
 
 use std::fs;
 
 use serde_json::Value;
 use vs_tests::{
-    Cluster,
-    media::{Clip, repeated_numbered},
+    Cluster, Node,
+    media::{Clip, numbered, repeated_numbered},
     program,
     storage::{Video, await_healthy},
     wait::wait_for,
 };
 
 const VIDEO_BYTES: u64 = 12 << 20;
+
+#[test]
+fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing() {
+    let node = Node::start(&[]);
+    let [ten, _, two] = [(10, "Show/S1"), (1, "Show 2"), (2, "Show/S1")].map(|(number, folder)| {
+        let path = node.work_dir().join(format!("e{number}.mp4"));
+        fs::rename(numbered(Clip::Standard, number, &node.work_dir()), &path).expect("the file is renamed");
+        node.tools().upload(&path, &["--tag", &format!("folder={folder}")]).id
+    });
+    for (args, code) in [(&["--folder", "show"][..], 0), (&[&two, "nothing", &ten], 5)] {
+        let output = node.tools().vsplay(&[args, &["--headless", "--no-clock", "--status-json", "-"]].concat());
+        let ended = output.json_lines().into_iter().filter(|status| status["state"] == "ended");
+        assert_eq!(ended.map(|status| status["video"].clone()).collect::<Vec<_>>(), [two.as_str(), &ten], "{output}");
+        assert_eq!(output.code, code, "{output}");
+    }
+}
 
 #[test]
 fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
@@ -32,7 +48,7 @@ fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
         program::start(player.arg("--status-json").arg(video.path.with_extension("status")), None)
     });
     wait_for("both to play", || {
-        videos.iter().try_for_each(|video| (status(video)?["state"] == "playing").then_some(()))
+        videos.iter().try_for_each(|video| (status(video)?["buffer_ms"].as_u64()? > 25_000).then_some(()))
     });
     let frozen = cluster.others(leader)[0];
     cluster.kill(leader);

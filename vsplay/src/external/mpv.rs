@@ -24,6 +24,9 @@ pub(super) fn command(event: &Event) -> Option<Value> {
 
 fn event(line: &str) -> Option<Event> {
     let change: Value = serde_json::from_str(line).ok()?;
+    if change["event"] == "end-file" && change["reason"] == "eof" {
+        return Some(Event::Heard(Duration::MAX));
+    }
     let data = &change["data"];
     Some(match change["name"].as_str()? {
         "time-pos" => Event::Heard(Duration::try_from_secs_f64(data.as_f64()?).ok()?),

@@ -108,14 +108,18 @@ impl ExternalPlayer {
 
     /// Makes the engine follow the program, also when that exits.
     pub(crate) async fn lead(&mut self, engine: &mut Engine) -> Result<(), Failure> {
+        let (end, exited) = (engine.player.end(), self.child.try_wait());
+        // its last reports say how it ended
+        if let Some((_, reports)) = self.ipc.take_if(|_| !matches!(exited, Ok(None))) {
+            let _ = tokio::time::timeout(JUMP, reports).await;
+        }
         while let Ok(event) = self.events.try_recv() {
             match event {
-                Event::Heard(position) => (self.position, self.has_played) = (position, true),
+                Event::Heard(position) => (self.position, self.has_played) = (position.min(end), true),
                 event => engine.dispatch(event),
             }
         }
-        let end = engine.player.end();
-        let event = match self.child.try_wait() {
+        let event = match exited {
             Ok(None) if self.position.abs_diff(engine.player.position()) > JUMP => Event::Seek(self.position),
             Ok(None) => Event::Heard(self.position),
             // ffplay exits with 0 after an error too

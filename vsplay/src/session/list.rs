@@ -72,7 +72,8 @@ impl PlayList {
                 }
             }
         }
-        self.skipped.take().map_or(Ok(None), Err)
+        notices.pop();
+        self.skipped.take().map_or(Ok(None), |failure| Err(notices.into_iter().fold(failure, Failure::because)))
     }
 
     async fn open(&mut self, video: &str, began: Instant) -> Result<Engine, Failure> {

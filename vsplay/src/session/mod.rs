@@ -108,8 +108,7 @@ impl Session {
         loop {
             let next = tokio::select! {
                 next = self.list.next(began) => next?,
-                Some(exit) = OptionFuture::from(self.dashboard.as_mut().map(Dashboard::wait_for_quit)) => return Ok(exit),
-                exit = &mut self.signal => return Ok(exit),
+                exit = interrupted(&mut self.signal, &mut self.dashboard) => return Ok(exit),
             };
             let Some(mut engine) = next else { return Ok(Exit::Ok) };
             if !self.options.headless && self.dashboard.is_none() {
@@ -135,7 +134,11 @@ impl Session {
         if let Some(web) = &self.web {
             engine.notify(&format!("dashboard at http://{}/", web.addr));
         }
-        self.external = ExternalPlayer::start(engine, &self.options).await?;
+        tokio::select! {
+            biased;
+            external = ExternalPlayer::start(engine, &self.options) => self.external = external?,
+            exit = interrupted(&mut self.signal, &mut self.dashboard) => self.react(engine, Reaction::Exit(exit)),
+        }
         let mut monitor =
             Monitor::new((self.dashboard.is_some() || self.web.is_some()).then(|| engine.cluster.clone()));
         let presents = self.dashboard.is_some() || self.options.player != PlayerKind::None;
@@ -172,7 +175,7 @@ impl Session {
         }
         let (position, pixels) =
             (engine.player.position(), self.dashboard.as_ref().and_then(Dashboard::picture_pixels));
-        let frame = engine.presenter.as_mut().and_then(|presenter| presenter.video.advance_to(position, pixels));
+        let frame = engine.presenter.as_mut().and_then(|presenter| presenter.next_frame(position, pixels));
         if let Some(dashboard) = &mut self.dashboard {
             dashboard.show(engine, monitor, frame);
         }
@@ -256,6 +259,14 @@ impl Session {
             eprintln!("{}", summary(&report));
         }
         Ok(())
+    }
+}
+
+/// What can end a wait while nothing plays.
+async fn interrupted(signal: &mut BoxFuture<'static, Exit>, dashboard: &mut Option<Dashboard>) -> Exit {
+    tokio::select! {
+        exit = signal => exit,
+        Some(exit) = OptionFuture::from(dashboard.as_mut().map(Dashboard::wait_for_quit)) => exit,
     }
 }
 

@@ -12,8 +12,10 @@ use nix::fcntl::{FcntlArg, fcntl};
 use tokio::{
     io::AsyncWriteExt,
     process::{ChildStdin, Command},
+    sync::oneshot,
     time::{sleep, timeout},
 };
+use tokio_util::task::TaskTracker;
 
 use super::stream::{OUTPUT_TIMEOUT, SharedStream};
 use crate::{chunk_store::lock, ffplay::read_clock};
@@ -58,11 +60,17 @@ pub(super) const PROGRAMS: [Program; 4] = [
 
 impl Program {
     /// Plays until the program fails, and returns why.
-    pub(super) async fn play(&self, stream: &SharedStream) -> io::Result<Infallible> {
+    pub(super) async fn play(&self, stream: &SharedStream, reapers: &TaskTracker) -> io::Result<Infallible> {
         let mut command = Command::new(self.name);
         command.args(self.args.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut child = command.kill_on_drop(true).spawn()?;
         let (stdin, stderr) = child.stdin.take().zip(child.stderr.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        // also when this future is dropped
+        let (_stop, stopped) = oneshot::channel::<()>();
+        reapers.spawn(async move {
+            let _ = stopped.await;
+            child.kill().await
+        });
         let mut message = pin!(read_clock(stderr, |seconds| lock(stream).set_played(seconds)));
         let error = tokio::select! {
             message = &mut message => io::Error::other(message),
@@ -71,7 +79,7 @@ impl Program {
                 _ => error,
             },
         };
-        child.kill().await?;
+
         Err(error)
     }
 

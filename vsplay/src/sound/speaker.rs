@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use futures::FutureExt;
-use tokio::task::JoinHandle;
+use tokio::{sync::mpsc, task::JoinHandle};
+use tokio_util::task::TaskTracker;
 use vsplay_core::{event::Generation, player::Player, snapshot::PlaybackState};
 
 use super::{
@@ -21,15 +21,17 @@ const QUEUE_AHEAD: Duration = Duration::from_secs(3);
 const LATE_MAX: Duration = Duration::from_millis(100);
 /// How long the picture waits for the first sound.
 const START_WAIT_MAX: Duration = Duration::from_millis(700);
-/// An output that fails after this time has worked. Its server may have restarted, so all are tried again.
+/// An output that fails after this time has worked. Its server may have restarted, so the search goes on for ever.
 const WORKED_TIME: Duration = Duration::from_secs(10);
-const RETRY_WAIT: Duration = Duration::from_secs(1);
+const RETRY_WAIT: Duration = Duration::from_secs(2);
 
 #[derive(Debug)]
 pub(crate) struct Speaker {
     stream: SharedStream,
-    /// Ends with the reasons when no output works.
-    output: JoinHandle<String>,
+    output: JoinHandle<()>,
+    /// Why no output works, and whether that is final.
+    failures: mpsc::Receiver<(String, bool)>,
+    has_given_up: bool,
     /// What the queue belongs to: a restart of the outputs, and a speed.
     run: Option<(Generation, f64)>,
     waiting_since: Instant,
@@ -38,10 +40,13 @@ pub(crate) struct Speaker {
 }
 
 impl Speaker {
-    pub(crate) fn open() -> Self {
+    pub(crate) fn open(reapers: TaskTracker) -> Self {
+        let (report, failures) = mpsc::channel(1);
         let stream = SharedStream::default();
         Self {
-            output: tokio::spawn(play_on_any(stream.clone())),
+            output: tokio::spawn(play_on_any(stream.clone(), reapers, report)),
+            failures,
+            has_given_up: false,
             stream,
             run: None,
             waiting_since: Instant::now(),
@@ -49,13 +54,23 @@ impl Speaker {
         }
     }
 
-    /// Queues sound and returns the position that is heard, if any. After an error the speaker is of no use.
-    pub(crate) fn advance(&mut self, player: &Player, decoder: &mut Decoder) -> Result<Option<Duration>, String> {
-        if let Some(reasons) = (&mut self.output).now_or_never() {
-            return Err(reasons.unwrap_or_default());
+    pub(crate) fn has_given_up(&self) -> bool {
+        self.has_given_up
+    }
+
+    /// Queues sound and returns the position that is heard, if any. An error comes once for each outage.
+    pub(crate) fn advance(
+        &mut self,
+        player: &Player,
+        decoder: &mut Decoder,
+        waits_for_frame: bool,
+    ) -> Result<Option<Duration>, String> {
+        if let Ok((reasons, is_final)) = self.failures.try_recv() {
+            self.has_given_up = is_final;
+            return Err(reasons);
         }
         let (position, speed, is_playing) =
-            (player.position(), player.speed(), player.state() == PlaybackState::Playing);
+            (player.position(), player.speed(), player.state() == PlaybackState::Playing && !waits_for_frame);
         decoder.advance_to(position, Some(Target::Sound { speed }));
         let (mut stream, run) = (lock(&self.stream), (player.generation(), speed));
         let is_new = self.run.replace(run) != Some(run);
@@ -85,14 +100,15 @@ impl Drop for Speaker {
     }
 }
 
-async fn play_on_any(stream: SharedStream) -> String {
+async fn play_on_any(stream: SharedStream, reapers: TaskTracker, report: mpsc::Sender<(String, bool)>) {
+    let (mut has_worked, mut is_reported) = (false, false);
     'search: loop {
         let mut reasons = std::collections::BTreeMap::new();
         for program in [None].into_iter().chain(PROGRAMS.iter().map(Some)) {
             let began = Instant::now();
             let Err(why) = match program {
                 None => pulse::play(&stream).await,
-                Some(program) => program.play(&stream).await.map_err(Into::into),
+                Some(program) => program.play(&stream, &reapers).await.map_err(Into::into),
             };
             let name = program.map_or("PulseAudio", |program| program.name);
             reasons.insert(name, format!("{name}: {why}"));
@@ -101,10 +117,16 @@ async fn play_on_any(stream: SharedStream) -> String {
                 *stream = Stream { queue: std::mem::take(&mut stream.queue), ..Stream::default() };
             }
             if began.elapsed() > WORKED_TIME {
-                tokio::time::sleep(RETRY_WAIT).await;
+                (has_worked, is_reported) = (true, false);
                 continue 'search;
             }
         }
-        return reasons.into_values().collect::<Vec<_>>().join("\n");
+        if !std::mem::replace(&mut is_reported, true) {
+            let _ = report.send((reasons.into_values().collect::<Vec<_>>().join("\n"), !has_worked)).await;
+        }
+        if !has_worked {
+            return;
+        }
+        tokio::time::sleep(RETRY_WAIT).await;
     }
 }

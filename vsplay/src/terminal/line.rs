@@ -30,13 +30,14 @@ use super::input::{Token, parse};
 
 /// The alternate screen without a cursor; and which attributes does the device have?
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[c";
-const LEAVE: &[u8] = b"\x1b[?2026l\x1b[m\x1b[?1049l\x1b[?25h";
+/// It first ends an image that was cut off.
+const LEAVE: &[u8] = b"\x1b\\\x1b[?2026l\x1b[m\x1b[?1049l\x1b[?25h";
 const STATUS_REQUEST: &[u8] = b"\x1b[5n";
 /// Between these the terminal shows nothing new, so no frame tears.
 const BEGIN_UPDATE: &[u8] = b"\x1b[?2026h";
 const END_UPDATE: &[u8] = b"\x1b[?2026l";
 const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// A shorter one is simply waited for.
 const ROUND_TRIP_MIN: Duration = Duration::from_millis(5);
 const RESTORE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -51,6 +52,12 @@ const SAMPLE_DECAY: f64 = 0.7;
 /// Images are too much for a line that was never fast, or on which so many writes in a row take this long.
 const SLOW_WRITE: Duration = Duration::from_millis(150);
 const SLOW_WRITES: u32 = 3;
+/// Of these, one is enough.
+const VERY_SLOW_WRITE: Duration = Duration::from_secs(2);
+/// A write can be given up after each of these.
+const PIECE_BYTES: usize = 4096;
+
+static IS_RESTORED: AtomicBool = AtomicBool::new(false);
 
 /// A terminal in raw mode, on its alternate screen.
 #[derive(Debug)]
@@ -127,6 +134,7 @@ impl Drop for Terminal {
 
 /// Returns also when the terminal takes no output.
 fn restore() {
+    IS_RESTORED.store(true, Ordering::Relaxed);
     let (done, written) = mpsc::channel();
     let _ = thread::Builder::new()
         .spawn(move || done.send(duplicate(&io::stdout()).and_then(|mut out| out.write_all(LEAVE))));
@@ -159,7 +167,10 @@ impl Line {
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
         while self.wait_for_answer(Duration::ZERO) {}
         let (began, asks) = (Instant::now(), self.last_answer.is_some());
-        self.output.write_all(&[BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat())?;
+        let update = [BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat();
+        for piece in update.chunks(PIECE_BYTES).take_while(|_| !IS_RESTORED.load(Ordering::Relaxed)) {
+            self.output.write_all(piece)?;
+        }
         if asks {
             self.open.push_back((began, bytes.len()));
         } else {
@@ -177,7 +188,7 @@ impl Line {
     fn wait_for_writes_older_than(&mut self, age: Duration) {
         while self.last_answer.is_some() && self.open.front().is_some_and(|(began, _)| began.elapsed() >= age) {
             if !self.wait_for_answer(ANSWER_TIMEOUT) {
-                self.last_answer = None;
+                (self.last_answer, self.slow_writes) = (None, SLOW_WRITES);
             }
         }
     }
@@ -198,7 +209,9 @@ impl Line {
         }
         self.recent = (self.recent.0 * SAMPLE_DECAY + bytes as f64, self.recent.1 * SAMPLE_DECAY + took.as_secs_f64());
         self.was_fast |= self.is_fast();
-        if self.slow_writes < SLOW_WRITES {
+        if took > VERY_SLOW_WRITE {
+            self.slow_writes = SLOW_WRITES;
+        } else if self.slow_writes < SLOW_WRITES {
             self.slow_writes = if took > SLOW_WRITE { self.slow_writes + 1 } else { 0 };
         }
         self.has_been_slow |= took > SLOW_WRITE;

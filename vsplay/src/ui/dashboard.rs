@@ -15,7 +15,12 @@ use vs_core::{
     media::picture::Picture,
     text::sanitize,
 };
-use vsplay_core::{event::Event, picture::Frame, report::ms, snapshot::PlaybackState};
+use vsplay_core::{
+    event::Event,
+    picture::{Frame, Palette},
+    report::ms,
+    snapshot::PlaybackState,
+};
 
 use super::{
     arrange::{layout_panes, split_video},
@@ -94,11 +99,7 @@ impl Dashboard {
             .map(|kind| signal(kind).map_err(failed));
         let (terminal, line) = Terminal::open().map_err(failed)?;
         Ok(Self {
-            abilities: detect(
-                |name| std::env::var(name).ok(),
-                has_color,
-                terminal.has_sixel() && cell_pixels().is_some(),
-            ),
+            abilities: abilities(&terminal, has_color),
             painter: Painter::start(line).map_err(failed)?,
             terminal,
             resized: resized?,
@@ -243,6 +244,8 @@ impl Dashboard {
     }
 
     fn place_picture(&mut self, engine: &mut Engine) {
+        // a distant terminal tells late what it can
+        self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
         let pane = layout_panes(self.screen, self.view, engine.node_infos().len())
             .video
             .filter(|_| self.why_no_picture(engine).is_none());
@@ -324,6 +327,10 @@ impl Dashboard {
             palette: self.abilities.palette,
         }
     }
+}
+
+fn abilities(terminal: &Terminal, has_color: bool) -> Abilities {
+    detect(|name| std::env::var(name).ok(), has_color, terminal.has_sixel() && cell_pixels().is_some())
 }
 
 fn screen() -> Rect {
