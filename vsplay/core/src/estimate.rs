@@ -44,6 +44,7 @@ impl Player {
                 id: *id,
                 score: node.score,
                 in_flight: node.in_flight,
+                chunks: node.chunks,
                 completion_s: node.score.latency_ms / 1e3 + (queued + bytes) as f64 * 8.0 / rate_bps,
                 cost_per_gib: cost.map_or(0.0, |(_, cost)| *cost),
                 is_in_other_zone: self.settings.zone.as_ref().is_some_and(|own| own != zone),

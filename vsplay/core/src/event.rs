@@ -270,7 +270,7 @@ impl fmt::Display for LogMessage {
                 write!(f, "{track} segment {segment} chunk {chunk}: {node} {why}, retrying")
             }
             Self::Excluded { node } => write!(f, "{node} failed repeatedly and is avoided for a while"),
-            Self::Hedge { slow, other: Some(other) } => write!(f, "{slow} is too slow for a chunk, asking {other} too"),
+            Self::Hedge { slow, other: Some(other) } => write!(f, "{slow} is too slow for a chunk, asking {other}"),
             Self::Hedge { slow, other: None } => {
                 write!(f, "{slow} is too slow for a chunk, rebuilding it from its stripe")
             }

@@ -34,7 +34,10 @@ impl Player {
                 continue;
             };
             if let Some(rival) = fetch.rival {
-                if rival > id && self.fetches[&rival].received_bytes > fetch.received_bytes {
+                let other = &self.fetches[&rival];
+                // of two slow ones the better goes on, and can be hedged again
+                let is_decided = rival > id || (self.is_slow(fetch.node) && self.remaining_s(now, &fetch).is_some());
+                if is_decided && other.received_bytes > fetch.received_bytes {
                     self.cancel(id, effects);
                 }
                 continue;
@@ -43,7 +46,7 @@ impl Player {
             else {
                 continue;
             };
-            if !self.race(now, id, &fetch, remaining_s, effects)
+            if !self.ask_other_replica(now, id, &fetch, remaining_s, effects)
                 && let Some(attempts) = self.bind_late(now, fetch.at, remaining_s, fetch.received_bytes)
             {
                 self.cancel(id, effects);
@@ -57,12 +60,21 @@ impl Player {
         takes_s > self.slack_s(at) * LATE_PART
     }
 
-    fn race(&mut self, now: Duration, id: FetchId, slow: &Fetch, remaining_s: f64, effects: &mut Vec<Effect>) -> bool {
+    fn ask_other_replica(
+        &mut self,
+        now: Duration,
+        id: FetchId,
+        slow: &Fetch,
+        remaining_s: f64,
+        effects: &mut Vec<Effect>,
+    ) -> bool {
         let Fetch { at, piece, total_bytes, .. } = *slow;
-        if self.fetches.len() >= self.settings.concurrency
-            || !self.can_afford(total_bytes)
-            || !self.fits_in_memory(total_bytes)
-        {
+        let can_race = self.fetches.len() < self.settings.concurrency
+            && self.can_afford(total_bytes)
+            && self.fits_in_memory(total_bytes);
+        // a hedge that takes the place of the slow fetch costs only what that has received
+        let can_replace = self.is_slow(slow.node) && self.can_afford(slow.received_bytes);
+        if !can_race && !can_replace {
             return false;
         }
         let (Some(plan), Some((&chunk, _))) = (self.read_plan(at), self.tracks[at.track].timeline.chunk(at.cursor()))
@@ -74,9 +86,17 @@ impl Player {
         let Some(Candidate { id: node, .. }) = best.filter(|best| best.completion_s * GAIN_MIN < remaining_s) else {
             return false;
         };
-        let hedge = self.start_fetch(now, FetchRequest { at, piece, chunk, node, for_stripe: None }, effects);
-        for (one, other) in [(id, hedge), (hedge, id)] {
-            self.fetches.entry(one).and_modify(|fetch| fetch.rival = Some(other));
+        let request = FetchRequest { at, piece, chunk, node, for_stripe: None };
+        if can_race {
+            let hedge = self.start_fetch(now, request, effects);
+            for (one, other) in [(id, hedge), (hedge, id)] {
+                self.fetches.entry(one).and_modify(|fetch| fetch.rival = Some(other));
+            }
+        } else {
+            self.cancel(id, effects);
+            self.counters.hedge_bytes += slow.received_bytes;
+            let slot = BufferSlot::Fetching(self.start_fetch(now, request, effects), self.attempts(at));
+            self.tracks[at.track].slots.insert(at.cursor(), slot);
         }
         self.counters.hedges += 1;
         effects.push(Effect::Log(LogMessage::Hedge { slow: slow.node, other: Some(node) }));

@@ -9,7 +9,7 @@ use crate::random::Random;
 /// A node is fast enough if the chunk would arrive this many times before it is due.
 const DEADLINE_SAFETY: f64 = 4.0;
 /// Nodes count as equally fast within this factor and this time, and then share the load.
-const TIE_FACTOR: f64 = 1.25;
+const TIE_FACTOR: f64 = 1.1;
 const TIE_S: f64 = 0.05;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +49,8 @@ pub(crate) struct Candidate {
     pub(crate) id: NodeId,
     pub(crate) score: NodeScore,
     pub(crate) in_flight: u32,
+    /// Chunks that it has sent.
+    pub(crate) chunks: u64,
     /// How long the chunk is expected to take.
     pub(crate) completion_s: f64,
     pub(crate) cost_per_gib: f64,
@@ -81,7 +83,11 @@ impl NodePicker for Smart {
             nodes.retain(|node| !node.is_in_other_zone);
         }
         let fast_s = tie_s(&nodes);
-        nodes.iter().filter(|node| node.completion_s <= fast_s).min_by_key(|node| node.in_flight).map(|node| node.id)
+        nodes
+            .iter()
+            .filter(|node| node.completion_s <= fast_s)
+            .min_by_key(|node| (node.in_flight, node.chunks))
+            .map(|node| node.id)
     }
 }
 

@@ -122,7 +122,8 @@ impl Player {
         for buffer in &self.tracks {
             upcoming.extend(buffer.missing_before(horizon).map(|(time, at)| UpcomingChunk {
                 due: time.max(buffer.from).saturating_sub(position).div_f64(self.speed()),
-                bytes: buffer.chunk_bytes(at).saturating_sub(self.received(buffer, at)),
+                // a chunk that has arrived is still to be verified
+                bytes: buffer.chunk_bytes(at).saturating_sub(self.received(buffer, at)).max(1),
             }));
         }
         upcoming.sort_by_key(|chunk| chunk.due);

@@ -12,7 +12,7 @@ use crate::{
 /// The nodes that are asked, in order. Each is given as Mbit/s and ms.
 fn asked(settings: PlayerSettings, nodes: [(u64, u64); 3]) -> Vec<u64> {
     let mut sim = with_audio(settings, nodes.map(|(mbps, ms)| SimNode::new(mbps * 1_000_000, ms)).into());
-    assert_eq!(sim.complete().rebuffer_count, 0);
+    assert_eq!(sim.complete().rebuffer_count, 0, "{nodes:?} {:?}", sim.notes);
     sim.asked.iter().map(|(node, _)| node.0).collect()
 }
 
@@ -98,6 +98,16 @@ fn hedges_and_late_binding_avoid_the_stalls_of_a_slow_node() {
             );
             assert_eq!(hedged.failovers, 0, "a hedge is no failover");
         }
+    }
+}
+
+#[test]
+fn a_slow_fetch_is_replaced_where_no_race_is_affordable() {
+    for slow in 1..=3 {
+        let mut sim = PlayerSim::new(PlayerSettings::default(), &ladder(30, [10; 3])[..2], fast(3));
+        sim.node(slow).rate_bps = 400_000;
+        let report = sim.complete();
+        assert!(sim.now < s(32) && report.rebuffer_count == 0 && report.hedges > 0, "{:?} {report:?}", sim.now);
     }
 }
 
