@@ -146,7 +146,7 @@ fn invalid_command_lines_are_errors() {
     for args in [&["x", "--no-clock"][..], &["x", "--mem", "1MiB"], &["x", "--start", "soon"], &["x", "-O", "-"]] {
         tools.vsplay(args).fails(2, "VS-E0201");
     }
-    tools.vsplay(&["x", "--headless", "--video", "sixel"]).fails(13, "VS-E1301");
+    tools.vsplay(&["x", "--headless", "--video", "braille"]).fails(2, "VS-E0201");
     for program in ["vsd", "vsctl", "vsplay"] {
         let output = run(&mut tools.command(program));
         assert!(output.code == 2 && output.err.contains("Usage:") && output.out().is_empty(), "{output}");

@@ -199,7 +199,8 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     let Some(disks) = Disks::new(&[128; 7]) else { return };
     let (mut cluster, tools) = disks.start(5);
     let mut library = Library::new(&disks, &tools, &[ERASURE, REPLICATED, ERASURE]);
-    library.fill(&cluster, 90);
+    // no further than needed: placement is random, and at a mean of 90 % some nodes may refuse an upload
+    (87..=90).take_while(|_| disks.fill(5) <= 87.0).for_each(|percent| library.fill(&cluster, percent));
     let full = disks.fill(5);
     assert!(full > 87.0, "{full} % is not nearly full");
     let before = layout(&tools).epoch.0;
