@@ -212,10 +212,12 @@ impl Engine {
             EngineEvent::Event(event) => self.dispatch(event),
             EngineEvent::Chunk { fetch, bytes } => {
                 self.transfers.remove(&fetch);
-                self.store_chunk(fetch, &bytes, Event::ChunkDone { fetch });
+                self.store_chunk(fetch, &bytes);
+                self.dispatch(Event::ChunkDone { fetch });
             }
             EngineEvent::Rebuilt { fetch, bytes: Some(bytes) } => {
-                self.store_chunk(fetch, &bytes, Event::Rebuilt { fetch });
+                self.store_chunk(fetch, &bytes);
+                self.dispatch(Event::Rebuilt { fetch });
             }
             EngineEvent::Rebuilt { fetch, bytes: None } => self.dispatch(Event::RebuildFailed { fetch }),
             EngineEvent::ChunkFailed { fetch, error } => {
@@ -253,13 +255,12 @@ impl Engine {
         }
     }
 
-    fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes, done: Event) {
+    fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes) {
         let stored = self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
         if let Some(Err(error)) = stored {
             self.notify(&format!("the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"));
             self.dispatch(Event::LimitBytes(self.memory_bytes_max));
         }
-        self.dispatch(done);
     }
 
     fn record_error(&mut self, at: ChunkIndex, error: ChunkError) {

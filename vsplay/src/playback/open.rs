@@ -53,7 +53,8 @@ impl Library {
         }
 
         let end = options.settings.end.unwrap_or(end);
-        let resumed = positions::load(manifest.id).filter(|position| options.resumes && *position < end);
+        let resumed =
+            if options.resumes { positions::load(manifest.id).filter(|position| *position < end) } else { None };
         options.settings.start = resumed.unwrap_or(options.settings.start);
         if let Some(links) = &options.netem {
             netem::install(links, &manifest);

@@ -139,8 +139,7 @@ impl Session {
             external = ExternalPlayer::start(engine, &self.options) => self.external = external?,
             exit = interrupted(&mut self.signal, &mut self.dashboard) => self.react(engine, Reaction::Exit(exit)),
         }
-        let mut monitor =
-            Monitor::new((self.dashboard.is_some() || self.web.is_some()).then(|| engine.cluster.clone()));
+        let mut monitor = Monitor::new(self.is_watched().then(|| engine.cluster.clone()));
         let presents = self.dashboard.is_some() || self.options.player != PlayerKind::None;
         let [mut presenting, mut seconds, mut saving] = [PRESENT_INTERVAL, STATUS_INTERVAL, SAVE_INTERVAL].map(ticks);
         saving.reset();
@@ -168,6 +167,11 @@ impl Session {
         Ok(())
     }
 
+    /// Whether anything shows what the monitor collects.
+    fn is_watched(&self) -> bool {
+        self.dashboard.is_some() || self.web.is_some()
+    }
+
     async fn present(&mut self, engine: &mut Engine, monitor: &Monitor) -> Result<(), Failure> {
         match &mut self.external {
             Some(external) => external.lead(engine).await?,
@@ -183,7 +187,9 @@ impl Session {
     }
 
     fn each_second(&mut self, engine: &mut Engine, monitor: &mut Monitor) -> Result<(), Failure> {
-        monitor.sample(engine);
+        if self.is_watched() {
+            monitor.sample(engine);
+        }
         self.list.prefetch(engine, self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines));
         if let Some(status) = &mut self.status
             && !status.write(engine)?
