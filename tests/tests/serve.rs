@@ -72,15 +72,6 @@ fn other_folders_and_newer_data_directories_are_left_unchanged() {
 }
 
 #[test]
-fn it_listens_outside_of_loopback_only_with_insecure() {
-    let dir = tempfile::tempdir().expect("a temporary folder is created");
-    let output =
-        run(vsd_command(&["serve", "--bootstrap", "--listen", "0.0.0.0:7400", "--data-dir"]).arg(dir.path().join("n")));
-    output.fails(3, "VS-E0301");
-    assert!(output.err.contains("--insecure") && !dir.path().join("n").exists(), "{output}");
-}
-
-#[test]
 fn configuration_errors_name_the_line() {
     let dir = tempfile::tempdir().expect("a temporary folder is created");
     let file = dir.path().join("vsd.toml");

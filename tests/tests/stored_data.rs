@@ -26,8 +26,10 @@ static ADDRESSES: Mutex<()> = Mutex::new(());
 
 fn fixtures() -> Vec<PathBuf> {
     let fixtures = fs::read_dir(repo::root().join("tests/fixtures")).expect("the folder is readable");
-    let fixtures: Vec<_> =
-        fixtures.map(|entry| entry.expect("the entry is readable").path()).filter(|path| path.is_dir()).collect();
+    let fixtures: Vec<_> = fixtures
+        .map(|entry| entry.expect("the entry is readable").path())
+        .filter(|path| path.join("five-nodes.tar.gz").exists())
+        .collect();
     assert!(!fixtures.is_empty(), "there are fixtures");
     fixtures
 }

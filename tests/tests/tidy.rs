@@ -89,6 +89,13 @@ fn dependencies_point_one_way() {
 }
 
 #[test]
+fn ring_is_the_one_provider_of_tls() {
+    let lock = repo::text("Cargo.lock").expect("it is text");
+    let has = |name: &str| lock.contains(&format!("\nname = \"{name}\"\n"));
+    assert_eq!(["ring", "aws-lc-sys", "openssl-sys"].map(has), [true, false, false]);
+}
+
+#[test]
 fn nobody_plants_mistakes_but_the_simulator() {
     let defining = ["proto/core/Cargo.toml", "vsd/core/Cargo.toml", "tests/sim/Cargo.toml"];
     let names = repo::files().into_iter().filter(|name| name.ends_with("Cargo.toml"));

@@ -68,7 +68,7 @@ impl App {
             exact_times: exact_times.value,
             color: connection.color.value.applies_to(&io::stdout()),
             quiet: global.quiet,
-            now_ms: u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0),
+            now_ms: now_ms(),
         };
         let cluster = connection.failover_client();
         let has_deadline =
@@ -377,6 +377,10 @@ fn with_stale_hint(failure: Failure) -> Failure {
         return failure.hint("reads still work with --stale; see `vsctl help consistency`");
     }
     failure
+}
+
+pub(crate) fn now_ms() -> u64 {
+    u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0)
 }
 
 pub(crate) fn millis(duration: Duration) -> u64 {

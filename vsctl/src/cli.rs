@@ -7,8 +7,10 @@ use vs_core::error::Exit;
 use crate::{
     app::{App, GLOBAL_ENV_VARS, GlobalArgs},
     commands::{
-        about, chunk, cluster, config, context, download, job, layout, ls, maintenance, node, rebalance, redundancy,
-        repair, settings, shortcuts, show, space, status, track,
+        about,
+        access::{audit, login, share, token, user},
+        backup, chunk, cluster, config, context, doctor, download, job, layout, logs, ls, maintenance, node, rebalance,
+        redundancy, repair, settings, shortcuts, show, space, status, top, track,
         upload::{self, session},
         video,
     },
@@ -62,6 +64,21 @@ pub(crate) enum Commands {
     Download(download::DownloadArgs),
     Df(space::DfArgs),
     Status(status::StatusArgs),
+    Top(top::TopArgs),
+    Doctor(doctor::DoctorArgs),
+    Logs(logs::LogsArgs),
+    Events(logs::EventsArgs),
+    #[command(subcommand)]
+    Backup(backup::BackupCommand),
+    Login(login::LoginArgs),
+    Logout(login::LogoutArgs),
+    Share(share::ShareArgs),
+    #[command(subcommand)]
+    User(user::UserCommand),
+    #[command(subcommand)]
+    Token(token::TokenCommand),
+    #[command(subcommand)]
+    Audit(audit::AuditCommand),
     #[command(subcommand)]
     Video(video::VideoCommand),
     #[command(subcommand)]
@@ -115,6 +132,12 @@ impl Commands {
         match self {
             Self::Upload(_) | Self::Download(_) | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
+            // they may wait for a person
+            Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => true,
+            Self::Backup(_)
+            | Self::Cluster(cluster::ClusterCommand::Snapshot(cluster::SnapshotArgs { save: Some(_), .. })) => true,
+            Self::Top(args) => !args.once,
+            Self::Logs(logs::LogsArgs { tail, .. }) | Self::Events(logs::EventsArgs { tail }) => tail.follow,
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
             Self::Track(command) => command.waits(),
@@ -144,6 +167,17 @@ impl Commands {
             Self::Rm(args) => video::rm(args, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
+            Self::Top(args) => top::run(args, app).await,
+            Self::Doctor(args) => doctor::run(args, app).await,
+            Self::Logs(args) => logs::logs(args, app).await,
+            Self::Events(args) => logs::events(args, app).await,
+            Self::Backup(command) => Box::pin(backup::run(command, app)).await,
+            Self::Login(args) => login::login(args, app).await,
+            Self::Logout(login::LogoutArgs {}) => login::logout(app).await,
+            Self::Share(args) => share::run(args, app).await,
+            Self::User(command) => user::run(command, app).await,
+            Self::Token(command) => token::run(command, app).await,
+            Self::Audit(command) => audit::run(command, app).await,
             Self::Video(command) => video::run(command, app).await,
             Self::Track(command) => track::run(command, app).await,
             Self::Session(command) => session::run(command, app).await,

@@ -6,19 +6,21 @@ use clap::{Arg, ArgAction, Command, builder::StyledStr};
 pub(crate) const HELP_COLUMNS: usize = 80;
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Library", &["ls", "find", "show", "download", "rename", "tag", "edit", "rm", "trash", "restore", "purge"]),
-    ("Uploads", &["upload", "session", "track"]),
-    ("Cluster", &["status", "df", "node", "cluster", "settings", "context"]),
-    ("Repair and redundancy", &["repair", "scrub", "rebalance", "redundancy", "job"]),
+    ("Library", &["upload", "ls", "find", "show", "download", "rename", "tag", "rm", "trash", "restore", "purge"]),
+    ("Accounts", &["login", "user", "share"]),
+    ("Cluster", &["status", "top", "doctor", "df", "backup", "node", "cluster", "repair", "redundancy", "job"]),
 ];
-/// Commands that the overview only names.
-const MORE: &[&str] =
-    &["video", "chunk", "layout", "compact", "bench", "lab", "config", "completions", "man", "version", "help"];
+/// Commands that the overview only names, by line.
+const MORE: &[&[&str]] = &[
+    &["edit", "video", "track", "session", "logout", "token", "audit", "logs", "events", "settings"],
+    &["scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
+    &["context", "config", "completions", "man", "version", "help"],
+];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view", "stream"], "vsplay ID"),
     (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
-    (&["export", "fetch", "pull", "save", "cat", "backup"], "vsctl download ID"),
+    (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
     (&["mv", "move", "title"], "vsctl rename ID TITLE"),
     (&["info", "stat", "inspect"], "vsctl show ID"),
     (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),
@@ -73,7 +75,10 @@ fn overview(vsctl: &Command) -> StyledStr {
             text.push_str(&format!("  {name:<12} {}\n", about.unwrap_or_default()));
         }
     }
-    text.push_str(&format!("{heading}More:{heading:#} {}\n", MORE.join(" ")));
+    text.push_str(&format!(
+        "{heading}More:{heading:#} {}\n",
+        Vec::from_iter(MORE.iter().map(|line| line.join(" "))).join("\n      ")
+    ));
     text.push_str(&format!("{}\n{SEE_TOPICS}\n", vsctl.get_after_help().unwrap_or_default()));
     text.into()
 }
@@ -130,7 +135,8 @@ mod tests {
 
     #[test]
     fn overview_lists_every_command() {
-        let grouped: Vec<_> = GROUPS.iter().flat_map(|(_, names)| *names).chain(MORE).collect();
+        let grouped: Vec<_> =
+            GROUPS.iter().flat_map(|(_, names)| *names).chain(MORE.iter().copied().flatten()).collect();
         let vsctl = command();
         for sub in vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()) {
             assert_eq!(grouped.iter().filter(|name| ***name == sub.get_name()).count(), 1, "{}", sub.get_name());

@@ -53,8 +53,8 @@ pub fn main() -> ExitCode {
     };
     let color = connection.color.value;
     log_to_stderr(connection.verbose, color);
-    // `context accept` has to reach a cluster that is not the known one
-    if !matches!(cli.command, Commands::Context(_)) {
+    // these have to reach a cluster that is not the known one
+    if !matches!(cli.command, Commands::Context(_) | Commands::Login(_)) {
         connection.bind_process();
     }
     let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
@@ -113,7 +113,8 @@ fn log_to_stderr(verbose: u8, color: ColorWhen) {
         0 => return,
         1 => "vsctl=info,vs_client=info",
         2 => "vsctl=debug,vs_client=debug",
-        _ => "trace",
+        // it would log the bytes of headers, and tokens with them
+        _ => "trace,h2::hpack=off",
     };
     let _ = tracing_subscriber::fmt()
         .with_writer(std::io::stderr)

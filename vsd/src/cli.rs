@@ -8,8 +8,9 @@ use vs_core::error::{Exit, Failure};
 
 use crate::{
     commands::{
+        admin_token,
         config_flags::{ConfigFlags, host_port},
-        fsck, init, inspect, recover, serve, snapshot,
+        fsck, healthcheck, init, inspect, new_key, recover, serve, snapshot,
     },
     config::{Config, ConfigSources, environment},
     join::first_start::StartMode,
@@ -44,6 +45,24 @@ enum Command {
     /// Check a configuration file.
     #[command(after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config --print-effective")]
     CheckConfig(CheckArgs),
+    /// Ask the node on this machine whether it is ready.
+    #[command(
+        after_help = "Exits with 1 when it is not.\n\nExamples:\n  vsd healthcheck\n  vsd healthcheck --config /etc/vsd.toml"
+    )]
+    Healthcheck(ConfigFlags),
+    /// Print a new admin token; run it on the machine of a running node.
+    #[command(
+        after_help = "Examples:\n  vsd admin-token | vsctl login 127.0.0.1:7400\n  vsd admin-token --config /etc/vsd.toml"
+    )]
+    AdminToken(ConfigFlags),
+    /// Make a key for encryption at rest, or add the next one.
+    #[command(
+        after_help = "Examples:\n  vsd new-key /etc/vsd.key\n  vsd new-key v.key && vsd serve --set storage.key_file=v.key"
+    )]
+    NewKey {
+        /// The file of storage.key_file
+        file: PathBuf,
+    },
     /// Check the disks of a stopped node.
     #[command(after_help = "Exits with 1 when something needs attention.\n\n\
                             Examples:\n  vsd fsck --data-dir /srv/v\n  vsd fsck --deep --fix --config /etc/vsd.toml")]
@@ -138,6 +157,9 @@ pub fn main() -> ExitCode {
         Command::Rejoin(args) => init::rejoin(&args).map(|()| Exit::Ok),
         Command::Dev(args) => dev::main(&args),
         Command::CheckConfig(args) => check_config(&args).map(|()| Exit::Ok),
+        Command::Healthcheck(flags) => healthcheck::main(&flags),
+        Command::AdminToken(flags) => admin_token::run(&flags).map(|()| Exit::Ok),
+        Command::NewKey { file } => new_key::main(&file).map(|()| Exit::Ok),
         Command::Fsck(args) => fsck::main(&args),
         Command::Inspect(command) => inspect::main(&command).map(|()| Exit::Ok),
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),

@@ -5,7 +5,9 @@
 //! - The port opens only when the node can serve chunks, and closes first when it stops.
 //! - `vsd-core` decides; here are clocks, disks and sockets.
 
+mod access;
 mod api;
+mod caller;
 pub mod cli;
 mod cluster;
 mod commands;
@@ -13,8 +15,12 @@ pub mod config;
 mod gateway;
 mod gc;
 mod join;
+mod logging;
 mod maintenance;
 mod meta;
+mod metrics;
+mod operations;
+mod port;
 mod raft;
 mod repair;
 mod rpc;
@@ -22,6 +28,7 @@ mod steps;
 mod storage;
 mod system;
 mod testing;
+mod tls;
 mod upload;
 
 // a build with planted bugs must not store anybody's videos

@@ -10,7 +10,7 @@ use vs_core::{
 use vs_wire::{CallId, status_from_failure};
 use vsd_core::meta::{
     TableError, View,
-    table::{self, AssetRecord, ClientId},
+    table::{self, AccountRecord, AssetRecord, ClientId},
 };
 
 use crate::meta::CommandOrigin;
@@ -35,6 +35,17 @@ pub(crate) fn previous_response(view: &View<'_>, origin: CommandOrigin) -> Resul
 /// The result of a call as gRPC has it.
 pub(crate) fn reply<T>(result: Result<T, Failure>) -> Result<Response<T>, Status> {
     result.map(Response::new).map_err(status)
+}
+
+pub(crate) type Reply<T> = Result<Response<T>, Status>;
+
+pub(crate) async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) -> Reply<T> {
+    reply(result.await)
+}
+
+pub(crate) fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
+    let found = view.account_named(name).map_err(internal_error)?;
+    found.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no account `{name}`")).hint("vsctl user ls"))
 }
 
 pub(crate) fn status(failure: Failure) -> Status {

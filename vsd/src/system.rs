@@ -2,11 +2,13 @@
 
 use std::{
     io::{ErrorKind, Write},
+    net::UdpSocket,
     os::{
         linux::net::SocketAddrExt,
         unix::net::{SocketAddr, UnixDatagram},
     },
     path::Path,
+    sync::LazyLock,
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 
@@ -105,3 +107,15 @@ pub(crate) fn wall_ms() -> u64 {
 pub(crate) fn as_millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
+
+pub(crate) fn host_name() -> String {
+    nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// The address of this machine on its default route, or else its name.
+pub(crate) static REACHABLE_HOST: LazyLock<String> = LazyLock::new(|| {
+    // connecting a UDP socket only chooses a route; nothing is sent to this address from RFC 5737
+    let routed = UdpSocket::bind("0.0.0.0:0")
+        .and_then(|socket| socket.connect("203.0.113.1:9").and_then(|()| socket.local_addr()));
+    routed.map_or_else(|_| host_name(), |addr| addr.ip().to_string())
+});

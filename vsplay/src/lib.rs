@@ -74,7 +74,8 @@ fn log_to_stderr(verbose: u8, color: ColorWhen) {
         0 => return,
         1 => "vsplay=info,vs_client=info",
         2 => "vsplay=debug,vs_client=debug",
-        _ => "trace",
+        // it would log the bytes of headers, and tokens with them
+        _ => "trace,h2::hpack=off",
     };
     let _ = tracing_subscriber::fmt()
         .with_writer(std::io::stderr)

@@ -52,6 +52,10 @@ codes! {
     DataDir = "0302", Config, false;
     /// Not allowed.
     Denied = "0401", NotAllowed, false;
+    /// No valid token or password.
+    Unauthenticated = "0402", NotAllowed, false;
+    /// The certificate of the server is not the expected one.
+    Untrusted = "0403", NotAllowed, false;
     NotFound = "0501", NotFound, false;
     /// Several things match.
     Ambiguous = "0502", Usage, false;
@@ -69,6 +73,8 @@ codes! {
     /// The node is overloaded.
     Busy = "0703", Unavailable, true;
     NotLeader = "0704", Unavailable, true;
+    /// The caller is above one of its limits.
+    Limited = "0705", Unavailable, true;
     /// There is no copy that matches its hash.
     Integrity = "0801", Integrity, false;
     Partial = "0901", Partial, false;

@@ -115,6 +115,10 @@ macro_rules! uuid_id {
 }
 
 uuid_id!(
+    /// An account. Its name can be given to a later one, its id cannot.
+    AccountId
+);
+uuid_id!(
     /// An uploaded video.
     VideoId
 );

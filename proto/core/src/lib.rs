@@ -20,4 +20,5 @@ pub mod score;
 pub mod state;
 pub mod stripe;
 pub mod text;
+pub mod token;
 pub mod unit;

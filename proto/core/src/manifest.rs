@@ -22,6 +22,8 @@ use crate::{
 
 /// Name of the track with the uploaded file.
 pub const ORIGINAL_TRACK: &str = "original";
+/// How the note of a stream begins that has become no track.
+pub const LEFT_OUT: &str = "kept in the original only";
 pub const POSTER_TRACK: &str = "poster";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -6,12 +6,14 @@ use std::{fs, path::Path};
 #[test]
 fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let protos = ["admin", "common", "fault", "meta", "peer", "upload"].map(|name| format!("vs/v1/{name}.proto"));
+    let protos = ["access", "admin", "common", "fault", "meta", "operations", "peer", "upload"]
+        .map(|name| format!("vs/v1/{name}.proto"));
     let descriptors = protox::compile(&protos, [root.join("..")]).expect("the .proto files compile");
     let fresh = tempfile::tempdir().expect("a scratch folder");
     tonic_prost_build::configure()
         .bytes(".vs.v1.AppendRequest.data")
         .bytes(".vs.v1.Kept.kept")
+        .bytes(".vs.v1.SnapshotBytes.data")
         .build_transport(true)
         .file_descriptor_set_path(fresh.path().join("vs.v1.bin"))
         .out_dir(fresh.path())

@@ -1,5 +1,6 @@
 //! `vsctl cluster …`: the Raft group of the metadata.
 
+use std::path::PathBuf;
 use std::{
     io::{self, IsTerminal},
     ops::ControlFlow,
@@ -22,7 +23,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::explain;
+use super::{access::secure, backup::snapshot, explain, upgrade};
 use crate::{
     app::App,
     completion,
@@ -66,6 +67,7 @@ const SNAPSHOT_AFTER_HELP: &str = "\
 Examples:
   vsctl cluster snapshot
   vsctl cluster snapshot n2 -o json
+  vsctl cluster snapshot --save /backup/v.snapshot
 
 Exits 9 when a node failed to take a snapshot.";
 const VERIFY_AFTER_HELP: &str = "\
@@ -91,6 +93,9 @@ pub(crate) enum ClusterCommand {
     Snapshot(SnapshotArgs),
     Verify(VerifyArgs),
     Explain(explain::ExplainArgs),
+    Secure(secure::SecureArgs),
+    #[command(subcommand)]
+    Upgrade(upgrade::UpgradeCommand),
 }
 
 /// Show the leader and every member's log position
@@ -124,6 +129,9 @@ pub(crate) struct SnapshotArgs {
     /// Which member [default: all that answer]
     #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
     node: Option<NodeId>,
+    /// Fetch one into a new file, for `vsd snapshot load`
+    #[arg(long, value_name = "FILE")]
+    pub(crate) save: Option<PathBuf>,
 }
 
 /// Compare the metadata of all members after the same entry
@@ -138,8 +146,11 @@ pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Ex
         ClusterCommand::Explain(args) => explain::run(args, app).await,
         ClusterCommand::Members(MembersArgs {}) => members(app).await,
         ClusterCommand::Transfer(args) => transfer(args, app).await,
+        ClusterCommand::Snapshot(SnapshotArgs { node, save: Some(file) }) => snapshot::save(node, &file, app).await,
         ClusterCommand::Snapshot(args) => snapshot(args, app).await,
         ClusterCommand::Verify(VerifyArgs {}) => verify(app).await,
+        ClusterCommand::Secure(args) => secure::run(args, app).await,
+        ClusterCommand::Upgrade(command) => upgrade::run(command, app).await,
     }
 }
 

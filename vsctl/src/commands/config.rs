@@ -143,6 +143,9 @@ pub(crate) fn run(command: ConfigCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ConfigCommand::View(args) => view(&args, app),
         ConfigCommand::Get(args) => get(&args, app),
+        ConfigCommand::Set(args) if args.key == "token" => {
+            Err(Failure::new(ErrorCode::Invalid, "a token is never an argument").hint("vsctl login").into())
+        }
         ConfigCommand::Set(args) => {
             change(args.only.as_deref(), app, |file, context| file.set(context, &args.key, &args.value))
         }

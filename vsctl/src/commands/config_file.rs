@@ -15,6 +15,7 @@ use vs_client::cli::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
+    token::redact,
 };
 
 use crate::app::App;
@@ -167,7 +168,7 @@ fn file_error(path: &Path, action: &str, error: &std::io::Error) -> Failure {
 /// Saves a changed file, or shows it if this is a dry run.
 pub(crate) fn save_or_preview(file: &ConfigFile, app: &App) -> anyhow::Result<Exit> {
     if app.dry_run {
-        let lines: Vec<_> = file.text().lines().map(sanitize).collect();
+        let lines: Vec<_> = redact(&file.text()).lines().map(sanitize).collect();
         let path = sanitize(&config_file::config_path(Program::Vsctl)?.display().to_string());
         app.print_plan(&format!("plan: {path} would be\n  {}", lines.join("\n  ")));
     } else {

@@ -9,12 +9,16 @@ use vs_client::cli::{
     config_file::{Config, ContextSettings, check_context_name},
     flags::Program,
 };
+use vs_client::connect::tls::Credentials;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::ClusterId,
 };
 
-use super::config_file::{ConfigFile, save_or_preview};
+use super::{
+    access::login::{confirm_authority, identity},
+    config_file::{ConfigFile, save_or_preview},
+};
 use crate::{
     app::App,
     completion,
@@ -47,7 +51,8 @@ Examples:
   vsctl context accept
   vsctl context accept --context home
 
-A context notes the id of its cluster at its first use, and refuses any other.";
+A context notes the id of its cluster and its certificate authority at its first
+use, and refuses any other.";
 const RM_AFTER_HELP: &str = "\
 Examples:
   vsctl context rm home
@@ -115,6 +120,8 @@ struct ContextRow {
     current: bool,
     endpoints: Option<Vec<String>>,
     cluster: Option<ClusterId>,
+    authority: Option<String>,
+    logged_in: bool,
 }
 
 static CONTEXTS: Schema = Schema {
@@ -125,6 +132,7 @@ static CONTEXTS: Schema = Schema {
         Column::text("name", "NAME"),
         Column::custom("endpoints", "ENDPOINTS", |context, _| comma_separated(context, "endpoints")),
         Column::text("cluster", "CLUSTER").wide(),
+        Column::text("authority", "AUTHORITY").wide(),
     ],
 };
 
@@ -152,6 +160,8 @@ fn ls(app: &App) -> anyhow::Result<Exit> {
         current: Some(name.as_str()) == current,
         endpoints: settings.endpoints.clone(),
         cluster: settings.cluster,
+        authority: settings.authority.map(|hash| hash.to_string()),
+        logged_in: settings.token.is_some(),
     };
     let rows: Vec<_> = config.contexts().iter().map(row).collect();
     output::list(&app.style, &CONTEXTS, &rows, None)?;
@@ -175,7 +185,7 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
                 cluster.short()
             ));
         }
-        file.unset(Some(&args.name), "cluster")?;
+        ["cluster", "authority", "token"].iter().try_for_each(|key| file.unset(Some(&args.name), key))?;
     }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
     if args.make_current || is_first {
@@ -207,7 +217,10 @@ async fn accept(app: &App) -> anyhow::Result<Exit> {
         let failure = Failure::new(ErrorCode::Invalid, "the endpoints in use are not those of a context");
         return Err(failure.hint("name one, without --endpoint: `vsctl context accept --context NAME`").into());
     };
-    let (file, cluster) = with_answering_cluster(name, app).await?;
+    let (file, cluster) = match app.connection.authority() {
+        Some(_) => with_answering_authority(name, app).await?,
+        None => with_answering_cluster(name, app).await?,
+    };
     save_or_preview(&file, app)?;
     let change = format!("context {name} belongs to cluster {cluster}");
     app.print_change(&change, &change);
@@ -231,4 +244,29 @@ async fn with_answering_cluster(context: &str, app: &App) -> Result<(ConfigFile,
     let mut file = ConfigFile::open()?;
     file.set(Some(context), "cluster", &cluster)?;
     Ok((file, cluster))
+}
+
+/// The token stays if the cluster knows it.
+async fn with_answering_authority(context: &str, app: &App) -> Result<(ConfigFile, String), Failure> {
+    let authority = match confirm_authority(&app.connection.endpoints.value, app).await {
+        Err(failure) if failure.code == ErrorCode::Untrusted => {
+            app.confirm(&format!("{}: forget the token, and go on without encryption?", failure.what)).await?;
+            let (mut file, cluster) = with_answering_cluster(context, app).await?;
+            ["authority", "token"].iter().try_for_each(|key| file.unset(Some(context), key))?;
+            return Ok((file, cluster));
+        }
+        offered => offered?,
+    };
+    let mut file = ConfigFile::open()?;
+    file.set(Some(context), "authority", &authority.to_string())?;
+    Credentials::of_client(authority, app.connection.token().filter(|_| !app.dry_run).as_ref()).install();
+    match identity(app).await {
+        Ok(identity) => file.set(Some(context), "cluster", &identity.cluster_id)?,
+        Err(failure) if failure.code == ErrorCode::Unauthenticated => {
+            ["cluster", "token"].iter().try_for_each(|key| file.unset(Some(context), key))?;
+            app.print_message("! log in again: `vsctl login`");
+        }
+        Err(failure) => return Err(failure),
+    }
+    Ok((file, format!("with the authority {}", authority.short())))
 }

@@ -1,16 +1,20 @@
 //! One file or folder for each command.
 
 pub(crate) mod about;
+pub(crate) mod access;
+pub(crate) mod backup;
 pub(crate) mod chunk;
 pub(crate) mod cluster;
 pub(crate) mod config;
 pub(crate) mod config_file;
 pub(crate) mod context;
+pub(crate) mod doctor;
 pub(crate) mod download;
 mod explain;
 mod fragments;
 pub(crate) mod job;
 pub(crate) mod layout;
+pub(crate) mod logs;
 pub(crate) mod ls;
 pub(crate) mod maintenance;
 pub(crate) mod move_plan;
@@ -24,6 +28,8 @@ pub(crate) mod shortcuts;
 pub(crate) mod show;
 pub(crate) mod space;
 pub(crate) mod status;
+pub(crate) mod top;
 pub(crate) mod track;
+pub(crate) mod upgrade;
 pub(crate) mod upload;
 pub(crate) mod video;

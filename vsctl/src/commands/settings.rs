@@ -98,7 +98,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
     Ok(Exit::Ok)
 }
 
-async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>> {
+pub(super) async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>> {
     let request = v1::ListSettingsRequest { consistency: app.consistency() };
     let list = |client: Client, request| async move { client.admin().list_settings(request).await };
     Ok(app.query("ListSettings", request, list).await?.items)
@@ -139,7 +139,7 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
     Err(invalid(range, &quantity(number.clamp(*min, *max), unit)))
 }
 
-async fn set(name: String, value: Option<u64>, app: &App) -> anyhow::Result<v1::Setting> {
+pub(super) async fn set(name: String, value: Option<u64>, app: &App) -> anyhow::Result<v1::Setting> {
     let request = v1::SetSettingRequest { name, value, dry_run: app.dry_run };
     let set = |client: Client, request| async move { client.admin().set_setting(request).await };
     let setting = app.mutate("SetSetting", request, set).await?;

@@ -77,7 +77,15 @@ fn render_text(video: &Value, style: &Style) -> String {
     ];
     let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
     lines.extend(truncation.map(|note| format!("  incomplete  {note}")));
-    let optional = [("description", "description"), ("note", "note")];
+    if let Some(viewers) = video["viewers"].as_array() {
+        let names = if viewers.is_empty() {
+            String::new()
+        } else {
+            format!(", and {}", human::comma_separated(video, "viewers"))
+        };
+        lines.push(format!("  private     for its owner{names}"));
+    }
+    let optional = [("owner", "owner"), ("description", "description"), ("note", "note")];
     for (key, label) in optional.into_iter().filter(|(key, _)| !text(video, key).starts_with(human::NOTHING)) {
         lines.push(format!("  {label:<11} {}", text(video, key)));
     }

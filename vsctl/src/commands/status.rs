@@ -73,7 +73,8 @@ static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, colu
 
 pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     STATUS.check(&app.style)?;
-    let answer = app.status().await?;
+    let mut answer = app.status().await?;
+    answer.nodes.retain(|node| !node.hidden);
     app.print_staleness(answer.age_ms);
     let row = StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
     let cluster = answer.cluster.unwrap_or_default();
@@ -104,7 +105,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
     text
 }
 
-fn show_quorum(cluster: &v1::ClusterState) -> String {
+pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
     let (voters, quorum, term) = (cluster.voters, cluster.quorum, cluster.term);
     let leader = match cluster.leader {
         Some(leader) => format!("{} leads term {term}", NodeId(leader)),

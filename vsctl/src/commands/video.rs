@@ -9,6 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
+use super::access::viewers;
 use super::{ls, show, space::reclaim_time};
 use crate::{
     app::{App, exit_for_batch},
@@ -63,6 +64,7 @@ pub(crate) enum VideoCommand {
     Rm(RmArgs),
     Restore(RestoreArgs),
     Purge(PurgeArgs),
+    Viewers(viewers::ViewersArgs),
 }
 
 /// Change a video's title, description or tags
@@ -124,6 +126,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Rm(args) => rm(args, app).await,
         VideoCommand::Restore(args) => restore(args, app).await,
         VideoCommand::Purge(args) => purge(args, app).await,
+        VideoCommand::Viewers(args) => viewers::run(args, app).await,
     }
 }
 

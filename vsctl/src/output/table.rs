@@ -46,16 +46,24 @@ fn line(style: &Style, columns: &[VisibleColumn], widths: &[usize], cells: &[Str
     line.trim_end().to_owned() + "\n"
 }
 
-/// Colours words that stand for a state.
-fn paint(style: &Style, cell: &str, is_header: bool) -> String {
-    let code = match cell {
+/// The ANSI colour of a word that stands for a state.
+pub(crate) fn state_color(word: &str) -> Option<u8> {
+    match word {
+        "ready" | "up" | "stored" | "ok" => Some(2),
+        "processing" | "uploading" | "suspect" | "draining" | "receiving" | "probing" | "storing" => Some(3),
+        "warning" | "warn" => Some(3),
+        "failed" | "damaged" | "down" | "rejected" | "error" => Some(1),
+        _ => None,
+    }
+}
+
+pub(crate) fn paint(style: &Style, cell: &str, is_header: bool) -> String {
+    let code = match state_color(cell) {
         _ if !style.color => return cell.to_owned(),
-        _ if is_header => "1",
-        "ready" | "up" | "stored" | "ok" => "32",
-        "processing" | "uploading" | "suspect" | "draining" | "receiving" | "probing" | "storing" => "33",
-        "failed" | "damaged" | "down" | "rejected" => "31",
-        "trashed" | "out" | "aborted" => "2",
-        _ => return cell.to_owned(),
+        _ if is_header => 1,
+        Some(color) => 30 + color,
+        None if matches!(cell, "trashed" | "out" | "aborted") => 2,
+        None => return cell.to_owned(),
     };
     format!("\x1b[{code}m{cell}\x1b[0m")
 }

@@ -1,5 +1,6 @@
 //! The rows of each kind of thing: JSON keys and table columns. Keys are a contract with scripts and never change.
 
+pub(crate) mod access;
 pub(crate) mod chunk;
 pub(crate) mod cluster;
 pub(crate) mod job;

@@ -44,6 +44,8 @@ pub(super) async fn upload_test_video(
             keep_original: true,
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Error,
+            private: false,
+            restored: Default::default(),
         },
         wait,
         limiter: RateLimiter::new(None),

@@ -4,6 +4,7 @@
 //! Invariant: no clock, randomness, network, threads or files. They come in as arguments, so that the daemon, the
 //! property tests and the simulator run the same code.
 
+pub mod access;
 pub mod catalog;
 pub mod cluster;
 pub mod encode;

@@ -12,8 +12,10 @@ use vsd_core::meta::{
     Command, SettingValue,
     table::{SettingName, SettingUnit},
 };
+use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::services::Services;
+use crate::caller::{audit, this_request};
 use crate::{
     meta::CommandOrigin,
     rpc::{command_origin, internal_error, reply, status},
@@ -74,6 +76,10 @@ impl Admin for Services {
     }
 
     async fn set_setting(&self, request: Request<v1::SetSettingRequest>) -> Result<Response<v1::Setting>, Status> {
+        // operators are among those whom it records
+        if request.get_ref().name == SettingName::AuditKeep.as_str() {
+            this_request().caller.require(Need::Scope(Scope::Admin)).map_err(status)?;
+        }
         let origin = command_origin(&request)?;
         reply(self.change_setting(origin, request.into_inner()).await)
     }
@@ -109,6 +115,9 @@ impl Admin for Services {
         &self,
         request: Request<v1::TransferLeadershipRequest>,
     ) -> Result<Response<v1::TransferLeadershipResponse>, Status> {
+        if !request.get_ref().dry_run {
+            audit("leadership");
+        }
         reply(self.transfer(&request.into_inner()).await)
     }
 
@@ -116,6 +125,9 @@ impl Admin for Services {
         &self,
         request: Request<v1::TakeSnapshotRequest>,
     ) -> Result<Response<v1::TakeSnapshotResponse>, Status> {
+        if !request.get_ref().dry_run {
+            audit("snapshot");
+        }
         reply(self.snapshot_members(&request.into_inner()).await)
     }
 
@@ -151,6 +163,9 @@ impl Admin for Services {
         &self,
         request: Request<v1::OrderCareRequest>,
     ) -> Result<Response<v1::OrderCareResponse>, Status> {
+        if !request.get_ref().dry_run {
+            audit(format!("{:?} {:?}", request.get_ref().job(), request.get_ref().action()));
+        }
         reply(self.maintenance.control(request.into_inner()).await)
     }
 
@@ -187,6 +202,9 @@ impl Admin for Services {
         &self,
         request: Request<v1::OrderRebalanceRequest>,
     ) -> Result<Response<v1::RebalanceStatusResponse>, Status> {
+        if !request.get_ref().dry_run {
+            audit(format!("{:?}", request.get_ref().action()));
+        }
         reply(self.repair.control_rebalance(request.into_inner()).await)
     }
 
@@ -201,6 +219,9 @@ impl Admin for Services {
         &self,
         request: Request<v1::OrderRepairRequest>,
     ) -> Result<Response<v1::RepairStatusResponse>, Status> {
+        if !request.get_ref().dry_run {
+            audit(format!("{:?}", request.get_ref().action()));
+        }
         reply(self.repair.control_repair(request.into_inner()).await)
     }
 

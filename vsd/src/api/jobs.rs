@@ -11,8 +11,11 @@ use vsd_core::meta::{
     Command, JobAction, View,
     table::{JobKind, JobNote, JobRecord, JobState, Response},
 };
+use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::services::Services;
+use super::services::may_read_asset;
+use crate::caller::this_request;
 use crate::{
     meta::CommandOrigin,
     rpc::{check_limit, internal_error, page_start, previous_response},
@@ -46,6 +49,10 @@ impl Services {
             let (state, _) = self.state(request.consistency()).await?;
             with_drain_progress(&state.view(), find(&state.view(), JobId(request.job))?)?
         };
+        let caller = &this_request().caller;
+        if !may_read_asset(caller, &self.meta.local().view(), record.asset.unwrap_or_default())? {
+            caller.require(Need::Scope(Scope::Operate))?;
+        }
         let rates = self.rates_of(std::slice::from_ref(&record)).await;
         Ok(job_to_wire(&record, &rates))
     }

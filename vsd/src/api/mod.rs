@@ -1,10 +1,10 @@
-//! What operators and players ask over gRPC, and the port itself.
+//! What operators and players ask over gRPC.
 
 pub(crate) mod admin;
 pub(crate) mod chunks;
 pub(crate) mod jobs;
 pub(crate) mod layout;
-pub(crate) mod listen;
+
 mod loss;
 pub(crate) mod nodes;
 pub(crate) mod redundancy;
@@ -25,11 +25,7 @@ use vs_core::{
 use vs_wire::{
     CLUSTER_KEY, FILE_DESCRIPTOR_SET, MESSAGE_BYTES_MAX, status_from_failure,
     v1::{
-        admin_server::AdminServer,
-        cluster_server::ClusterServer,
-        fault_server::{Fault, FaultServer},
-        meta_server::MetaServer,
-        upload_server::UploadServer,
+        admin_server::AdminServer, cluster_server::ClusterServer, meta_server::MetaServer, upload_server::UploadServer,
     },
 };
 
@@ -37,7 +33,7 @@ use crate::upload::service::UploadService;
 use services::Services;
 
 /// All gRPC services behind one router, with health and reflection.
-pub(crate) fn router(cluster: ClusterId, services: Services, faults: impl Fault) -> Result<axum::Router, Failure> {
+pub(crate) fn router(cluster: ClusterId, services: Services, others: Routes) -> Result<axum::Router, Failure> {
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
@@ -52,7 +48,8 @@ pub(crate) fn router(cluster: ClusterId, services: Services, faults: impl Fault)
     });
     let upload =
         UploadServer::new(UploadService::new(services.uploader.clone())).max_decoding_message_size(MESSAGE_BYTES_MAX);
-    let routes = Routes::new(health_service)
+    let routes = others
+        .add_service(health_service)
         .add_service(reflection)
         .add_service(
             MetaServer::new(services.clone())
@@ -61,8 +58,7 @@ pub(crate) fn router(cluster: ClusterId, services: Services, faults: impl Fault)
         )
         .add_service(AdminServer::new(services.clone()))
         .add_service(ClusterServer::new(services))
-        .add_service(upload)
-        .add_service(FaultServer::new(faults));
+        .add_service(upload);
     let own = cluster.to_string();
     Ok(routes.prepare().into_axum_router().layer(InterceptorLayer::new(move |request| check_cluster(&own, request))))
 }

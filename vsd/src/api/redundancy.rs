@@ -30,7 +30,8 @@ use vsd_core::{
     },
 };
 
-use super::services::{Services, asset_of, find_video};
+use super::services::{Services, asset_of, find_own_content, find_video};
+use crate::caller::this_request;
 use crate::{
     cluster::chunks::ChunkQueryClient,
     meta::{CommandOrigin, StateRead},
@@ -332,7 +333,7 @@ impl Services {
             let page = view.videos(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
             let Some(last) = page.last() else { return Ok(answer) };
             after = Some(last.id);
-            for video in page.iter().filter(|video| video.trashed.is_none()) {
+            for video in page.iter().filter(|video| video.trashed.is_none() && this_request().caller.may_see(video)) {
                 if answer.items.len() == limit {
                     answer.next_page_token = answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
                     return Ok(answer);
@@ -350,7 +351,7 @@ impl Services {
         let redundancy = parse_redundancy(&request.redundancy)?;
         let state = self.meta.read().await?;
         let before = previous_response(&state.view(), origin)?;
-        let video = find_video(&state.view(), &request.video)?;
+        let video = find_own_content(&state.view(), &request.video)?;
         let sharing = state.view().videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
         let shared_with = sharing.into_iter().filter(|other| other.id != video.id).map(|other| other.title).collect();
         let set = Command::RedundancySet { video: video.id, redundancy };

@@ -5,16 +5,19 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{NodeId, VideoId},
+    id::{AssetId, NodeId, VideoId},
+    limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
+use vsd_core::access::{caller::Caller, routes::Need};
 use vsd_core::meta::{
     VideoMatch, View,
-    table::{AssetRecord, IngestStatus, VideoRecord},
+    table::{AssetRecord, IngestStatus, Scope, VideoRecord},
 };
 
 use super::views::ViewCounter;
 use crate::{
+    caller::this_request,
     maintenance::service::MaintenanceService,
     meta::{StateRead, handle::Meta},
     repair::service::RepairService,
@@ -66,7 +69,7 @@ pub(crate) fn asset_of(view: &View<'_>, record: &VideoRecord) -> Result<AssetRec
     asset.ok_or_else(|| Failure::new(ErrorCode::Internal, format!("video {} has no asset", record.id)))
 }
 
-/// The video with this id, prefix of an id, or title.
+/// The video with this id, prefix of an id, or title, among those that the caller may see.
 pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
     // any other name than a whole id may need a scan of all videos
     let found = if text.parse::<VideoId>().is_ok() {
@@ -74,7 +77,7 @@ pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Fai
     } else {
         tokio::task::block_in_place(|| view.resolve(text))
     };
-    match found.map_err(internal_error)? {
+    match found.map_err(internal_error)?.filter(|video| this_request().caller.may_see(video)) {
         VideoMatch::One(record) => Ok(*record),
         VideoMatch::None => Err(Failure::new(ErrorCode::NotFound, format!("no video `{text}`")).hint("vsctl ls")),
         VideoMatch::Ambiguous(candidates) => {
@@ -85,4 +88,28 @@ pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Fai
                 .fold(failure, |failure, video| failure.because(format!("{}  {}", video.id, video.title))))
         }
     }
+}
+
+/// The same for a video that is to be changed.
+pub(crate) fn find_own_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
+    let (video, caller) = (find_video(view, text)?, &this_request().caller);
+    caller.require(Need::Scope(Scope::Upload))?;
+    let denied =
+        || Failure::new(ErrorCode::Denied, "an uploader changes only what it has uploaded").hint("ask an operator");
+    caller.may_change(&video.access).then_some(video).ok_or_else(denied)
+}
+
+/// The same for a change of its tracks or its redundancy, which videos of the same file share.
+pub(crate) fn find_own_content(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
+    let video = find_own_video(view, text)?;
+    let sharing = view.videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
+    let denied =
+        || Failure::new(ErrorCode::Denied, "a video of another account has the same content").hint("ask an operator");
+    sharing.iter().all(|other| this_request().caller.may_change(&other.access)).then_some(video).ok_or_else(denied)
+}
+
+/// Whether a caller may see a video with this content.
+pub(crate) fn may_read_asset(caller: &Caller, view: &View<'_>, asset: AssetId) -> Result<bool, Failure> {
+    Ok(caller.has(Scope::Operate)
+        || view.videos_of(asset, PAGE_ITEMS_MAX).map_err(internal_error)?.iter().any(|video| caller.may_see(video)))
 }

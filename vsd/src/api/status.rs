@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures::future::try_join;
 use vs_core::{error::Failure, id::NodeId, limit::PAGE_ITEMS_MAX, unit::human_duration};
 use vs_wire::v1::{self, VideoStatus};
 use vsd_core::{
@@ -16,7 +17,7 @@ use super::{
     redundancy::{DAMAGED_TITLES_MAX, RedundancyIssues},
     services::{Services, video_status},
 };
-use crate::{meta::cluster_view::node_info, rpc::internal_error, upload::sessions::to_wall_ms};
+use crate::{caller::this_request, meta::cluster_view::node_info, rpc::internal_error, upload::sessions::to_wall_ms};
 
 /// Replicas of a frequently watched video.
 const REPLICAS: usize = 3;
@@ -27,15 +28,23 @@ impl Services {
     /// Every registered node, with its values from the last heartbeat.
     pub(crate) fn node_infos(&self, view: &View<'_>) -> Result<Vec<v1::NodeInfo>, Failure> {
         let cluster = self.meta.cluster_state();
+        let hidden = view.notes().map_err(internal_error)?.hidden_nodes;
         let node = |record: NodeRecord| {
             let live = cluster.nodes.iter().find(|node| node.id == record.id.0).cloned().unwrap_or_default();
-            node_info(&record, live)
+            v1::NodeInfo { hidden: hidden.contains(&record.id), ..node_info(&record, live) }
         };
         Ok(view.nodes(None, PAGE_ITEMS_MAX).map_err(internal_error)?.into_iter().map(node).collect())
     }
 
     pub(crate) async fn build_status(&self, consistency: v1::Consistency) -> Result<v1::StatusResponse, Failure> {
         let (_, age_ms) = self.state(consistency).await?;
+        let mut answer = v1::StatusResponse { age_ms, ..self.local_status().await? };
+        self.add_repair_warnings(&mut answer).await;
+        Ok(answer)
+    }
+
+    /// What this node knows without asking another.
+    pub(crate) async fn local_status(&self) -> Result<v1::StatusResponse, Failure> {
         let (state, catalog) = self.meta.catalog().await?;
         let view = state.view();
         let cluster = self.meta.cluster_state();
@@ -50,20 +59,29 @@ impl Services {
             open_sessions: u32::try_from(catalog.open_uploads()).unwrap_or(u32::MAX),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             started_at_ms: self.started_ms,
-            age_ms,
             ..v1::StatusResponse::default()
         };
         self.count_videos(&view, &catalog, &mut answer)?;
         drop(catalog);
         self.add_warnings(&view, &mut answer)?;
-        self.add_repair_warnings(&mut answer).await;
         Ok(answer)
+    }
+
+    /// None if the leader does not answer in time.
+    pub(crate) async fn repair_and_rebalance(&self) -> Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)> {
+        let both =
+            try_join(self.repair.repair_status(Default::default()), self.repair.rebalance_status(Default::default()));
+        tokio::time::timeout(REPAIR_TIMEOUT, Box::pin(both)).await.ok()?.ok()
     }
 
     /// Adds the replicas that the leader found missing; without a leader they are not known.
     async fn add_repair_warnings(&self, answer: &mut v1::StatusResponse) {
-        let status = self.repair.repair_status(v1::RepairStatusRequest { forwarded: false });
-        let Ok(Ok(repair)) = tokio::time::timeout(REPAIR_TIMEOUT, status).await else { return };
+        let Some((repair, rebalance)) = self.repair_and_rebalance().await else { return };
+        for (name, state) in [("repair", &repair.state), ("rebalance", &rebalance.state)] {
+            if state == "paused" {
+                answer.notes.push(format!("{name} is paused: `vsctl {name} resume`"));
+            }
+        }
         let missing = [(repair.chunks_missing, "cannot be read now"), (repair.chunks_degraded, "lack a replica")];
         for (chunks, what) in missing.into_iter().filter(|(chunks, _)| *chunks > 0) {
             answer.notes.push(format!("{chunks} chunks {what}: see `vsctl repair status`"));
@@ -95,9 +113,12 @@ impl Services {
             } else if asset.is_damaged {
                 if issues.damaged < DAMAGED_TITLES_MAX {
                     let videos = view.videos_of(id, PAGE_ITEMS_MAX).map_err(internal_error)?;
-                    issues
-                        .damaged_titles
-                        .extend(videos.into_iter().filter(|video| video.trashed.is_none()).map(|video| video.title));
+                    issues.damaged_titles.extend(
+                        videos
+                            .into_iter()
+                            .filter(|video| video.trashed.is_none() && this_request().caller.may_see(video))
+                            .map(|video| video.title),
+                    );
                 }
                 issues.damaged += usage.listed as usize;
             } else if is_ready {
@@ -147,6 +168,12 @@ impl Services {
         }
         for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
             answer.notes.push(format!("{} runs an older vsd: new features wait until it is upgraded", NodeId(node.id)));
+        }
+        if view.upgrade().map_err(internal_error)?.version + 1 == COMMAND_VERSION {
+            answer.notes.push(
+                "nodes can still go back to the release before: `vsctl cluster upgrade status` says until when"
+                    .to_owned(),
+            );
         }
         for node in answer.nodes.iter().filter(|node| matches!(node.state.as_str(), "down" | "suspect")) {
             let last_seen = node.heard_ms.map(|ms| human_duration(Duration::from_millis(ms)));

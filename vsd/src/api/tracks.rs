@@ -19,8 +19,9 @@ use vsd_core::{
     upload::sidecar::Sidecar,
 };
 
-use super::services::{Services, asset_of, find_video};
+use super::services::{Services, asset_of, find_own_content};
 use crate::{
+    caller::audit,
     meta::{CommandOrigin, cluster_view::addrs_with_role},
     rpc::{internal_error, previous_response},
 };
@@ -47,6 +48,7 @@ impl Services {
             }
             check_not_encoding(&asset)?;
             if !request.dry_run {
+                audit(format!("{} {name}", asset.id));
                 Box::pin(add_sidecar(self.uploader.host(), asset.id, sidecar)).await?;
             }
             return Ok(v1::AddTrackResponse { tracks: vec![name], job: None });
@@ -91,7 +93,7 @@ impl Services {
 }
 
 fn ready_asset(view: &View<'_>, name: &str) -> Result<AssetRecord, Failure> {
-    let video = find_video(view, name)?;
+    let video = find_own_content(view, name)?;
     let asset =
         Some(asset_of(view, &video)?).filter(|asset| asset.status == IngestStatus::Ready && video.trashed.is_none());
     asset.ok_or_else(|| {

@@ -24,10 +24,11 @@ use vsd_core::meta::{
 
 use super::{
     redundancy::{DAMAGE_ADVICE, PolicyContext},
-    services::{Services, asset_of, find_video, video_status},
+    services::{Services, asset_of, find_own_video, find_video, may_read_asset, video_status},
     tracks::not_indexed,
 };
 use crate::{
+    caller::this_request,
     meta::{CommandOrigin, StateRead},
     rpc::{check_limit, command_origin, duration_ms, internal_error, page_start, previous_response, reply, status},
     upload::sessions::to_wall_ms,
@@ -80,7 +81,7 @@ impl Cursor {
 
 impl Services {
     async fn list(&self, request: v1::ListVideosRequest) -> Result<v1::ListVideosResponse, Failure> {
-        let limit = check_limit(request.limit)?;
+        let (limit, caller) = (check_limit(request.limit)?, &this_request().caller);
         if request.words.len() > WORDS_MAX {
             return Err(Failure::new(ErrorCode::Invalid, format!("a search has at most {WORDS_MAX} words and tags")));
         }
@@ -99,7 +100,10 @@ impl Services {
                     None if only_trash => false,
                     None => catalog.asset(video.asset).is_some_and(|asset| is_listed(video_status(&asset.status))),
                 });
-                let records = found.take(limit + 1).filter_map(|(id, _)| state.view().video(id).transpose());
+                let records = found.filter_map(|(id, _)| state.view().video(id).transpose());
+                let records = records
+                    .filter(|record| record.as_ref().map_or(true, |record| caller.may_see(record)))
+                    .take(limit + 1);
                 let records = records.collect::<Result<Vec<_>, _>>().map_err(internal_error)?;
                 (state, Some(records))
             }
@@ -107,10 +111,11 @@ impl Services {
         };
         let view = state.view();
         let policy = self.policy_context(&view)?;
+        let again = view.uploaded_again().map_err(internal_error)?.map(|id| id.to_string());
         let mut answer = v1::ListVideosResponse {
             age_ms,
             newest_first: matches!(cursor, Cursor::ByAge(_)),
-            uploaded_again: view.uploaded_again().map_err(internal_error)?.map(|id| id.to_string()).unwrap_or_default(),
+            uploaded_again: again.filter(|id| find_video(&view, id).is_ok()).unwrap_or_default(),
             ..v1::ListVideosResponse::default()
         };
         let mut bytes = 0;
@@ -125,7 +130,7 @@ impl Services {
             for record in &page {
                 let before = cursor.advance(record);
                 let (video, _) = self.describe(&view, record, &policy)?;
-                if !is_listed(video.status()) {
+                if !is_listed(video.status()) || !caller.may_see(record) {
                     continue;
                 }
                 bytes += video.encoded_len();
@@ -187,6 +192,7 @@ impl Services {
             asset.tracks.iter().filter(|track| !matches!(track.kind, TrackKind::Original | TrackKind::Poster)).count();
         let picture =
             asset.tracks.iter().find(|track| track.kind == TrackKind::Video).map(Track::picture).unwrap_or_default();
+        let name_of = |account| Some(view.account(account).ok()??.name);
         let video = v1::Video {
             id: record.id.to_string(),
             title: record.title.clone(),
@@ -212,6 +218,9 @@ impl Services {
             missing_ms: asset.missing_ms(),
             file_modified_ms: record.file_modified_ms.unwrap_or(0),
             viewed_at_ms: record.viewed_ms.unwrap_or(0),
+            owner: record.access.owner.and_then(name_of).unwrap_or_default(),
+            private: record.access.viewers.is_some(),
+            viewers: record.access.viewers.iter().flatten().copied().filter_map(name_of).collect(),
         };
         Ok((video, asset))
     }
@@ -250,7 +259,7 @@ impl Services {
         let (response, before) = match previous_response(&state.view(), origin)? {
             Some(response) => (response, None),
             None => {
-                let record = find_video(&state.view(), text)?;
+                let record = find_own_video(&state.view(), text)?;
                 let (describe, command) = (|| self.describe_changed(&state.view(), &record), command(record.id));
                 if dry_run {
                     return describe();
@@ -276,7 +285,7 @@ impl Services {
             record = state.view().video(video).map_err(internal_error)?;
         }
         let view = state.view();
-        match record {
+        match record.filter(|record| this_request().caller.may_see(record)) {
             // others may have changed it since
             Some(record) => Ok(v1::Video { revision, ..self.describe_changed(&view, &record)? }),
             None => Ok(v1::Video { id: video.to_string(), revision, ..v1::Video::default() }),
@@ -328,12 +337,16 @@ impl Services {
 
     fn part_in(state: &StateRead, request: &v1::GetPartRequest) -> Result<Option<Vec<u8>>, Failure> {
         let (asset, version, ballot) = (AssetId(request.asset), Version(request.version), Ballot(request.ballot));
+        if !may_read_asset(&this_request().caller, &state.view(), asset)? {
+            return Ok(None);
+        }
         state.view().part(asset, version, ballot, &request.track, request.no).map_err(internal_error)
     }
 
     async fn fragments(&self, request: v1::GetFragmentsRequest) -> Result<v1::GetFragmentsResponse, Failure> {
         let (state, asset) = (self.meta.read().await?, AssetId(request.asset));
-        let head = state.view().head(asset).map_err(internal_error)?;
+        let may_read = may_read_asset(&this_request().caller, &state.view(), asset)?;
+        let head = state.view().head(asset).map_err(internal_error)?.filter(|_| may_read);
         let track = head.into_iter().flat_map(|head| head.tracks).find(|track| track.name == request.track);
         let page = track
             .map(|track| state.view().index_page(asset, &track, request.page))

@@ -2,7 +2,6 @@
 
 use std::{
     collections::{BTreeMap, HashMap},
-    fmt::Write,
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicU64, Ordering::Relaxed},
@@ -24,6 +23,7 @@ use vs_core::{
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_core::cluster::ChunkQuery;
 
+use crate::metrics::Metrics;
 use crate::{meta::handle::Meta, steps};
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
@@ -198,29 +198,17 @@ impl ChunkSender {
         Some(record.spec.addr)
     }
 
-    /// The counts in Prometheus' text format, with `work` in their names.
-    pub(crate) fn metrics(&self, work: &str) -> String {
-        let mut text = String::new();
-        for (name, help, count) in [
-            ("puts", "PUTs of chunks sent to nodes.", &self.counts.puts),
-            ("acks", "Those that were answered as durable.", &self.counts.acks),
-        ] {
-            let (name, count) = (format!("vsd_{work}_{name}_total"), count.load(Relaxed));
-            // writing to memory does not fail
-            let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} counter\n{name} {count}");
-        }
+    /// The counts, with `work` in their names.
+    pub(crate) fn metrics(&self, work: &str, to: &mut Metrics) {
+        to.total(&format!("{work}_puts_total"), "PUTs of chunks sent to nodes.", self.counts.puts.load(Relaxed));
+        to.total(&format!("{work}_acks_total"), "Those that were answered as durable.", self.counts.acks.load(Relaxed));
         let moved = self.counts.moved.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        for (name, help, of) in [
-            ("copies", "Copies written where they were not.", (|moved: &(u64, u64)| moved.0) as fn(&(u64, u64)) -> u64),
-            ("bytes", "Bytes of those copies.", |moved| moved.1),
-        ] {
-            if !moved.is_empty() {
-                let _ = writeln!(text, "# HELP vsd_moved_{name}_total {help}\n# TYPE vsd_moved_{name}_total counter");
-            }
-            for (kind, sums) in &moved {
-                let _ = writeln!(text, "vsd_moved_{name}_total{{kind=\"{kind}\"}} {}", of(sums));
-            }
-        }
-        text
+        to.by(
+            "kind",
+            "moved_copies_total",
+            "Copies written where they were not.",
+            moved.iter().map(|(kind, sums)| (kind, sums.0)),
+        );
+        to.by("kind", "moved_bytes_total", "Bytes of those copies.", moved.iter().map(|(kind, sums)| (kind, sums.1)));
     }
 }

@@ -18,7 +18,7 @@ use vs_core::{
 use crate::config::{Config, ConfigSources, NodeConfig, environment};
 
 /// Commands that take all of [`ConfigFlags`].
-const NODE_COMMANDS: [&str; 3] = ["vsd serve", "vsd init", "vsd rejoin"];
+const NODE_COMMANDS: [&str; 4] = ["vsd admin-token", "vsd serve", "vsd init", "vsd rejoin"];
 /// Commands that take `--config` and `--data-dir`.
 const STOPPED_NODE_COMMANDS: [&str; 5] =
     ["vsd fsck", "vsd recover", "vsd snapshot save", "vsd inspect chunk", "vsd inspect superblock"];
@@ -43,7 +43,10 @@ pub(crate) struct ConfigFlags {
     /// Failure domain
     #[arg(long, value_name = "Z")]
     zone: Option<String>,
-    /// Allow other addresses than loopback, without encryption
+    /// File with a token of `vsctl node token`
+    #[arg(long, value_name = "FILE")]
+    token_file: Option<PathBuf>,
+    /// Listen off loopback without TLS and accounts
     #[arg(long)]
     insecure: bool,
     /// Set any other key of the configuration
@@ -57,6 +60,7 @@ impl ConfigFlags {
         let mut flag = |key: &str, value: Option<String>| overrides.extend(value.map(|value| (key.to_owned(), value)));
         flag("node.roles", (!self.roles.is_empty()).then(|| self.roles.join(",")));
         flag("node.data_dir", self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned()));
+        flag("node.token_file", self.token_file.as_ref().map(|file| file.to_string_lossy().into_owned()));
         flag("node.listen", self.listen.map(|addr| addr.to_string()));
         flag("node.advertise", self.advertise.clone());
         flag("node.zone", self.zone.clone());

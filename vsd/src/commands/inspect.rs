@@ -16,8 +16,8 @@ use vs_core::{
     unit::human_bytes,
 };
 use vsd_core::storage::{
-    ChunkKey, FORMAT_VERSION, FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind,
-    SuperblockContents, find_records, newest_versions, open_superblock,
+    ChunkKey, FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind, SuperblockContents,
+    find_records, newest_versions, open_superblock,
 };
 
 use super::stopped_node::{
@@ -152,7 +152,7 @@ fn superblock_record_state(record: &RecordInfo, is_superseded: bool) -> &'static
     match record.payload {
         PayloadStatus::Punched if is_superseded => "punched",
         _ if is_superseded => "dead",
-        PayloadStatus::Good => "ok",
+        PayloadStatus::Good | PayloadStatus::Encrypted => "ok",
         PayloadStatus::Unreadable => "unreadable",
         PayloadStatus::BadCrc | PayloadStatus::BadHash | PayloadStatus::Punched => "bad payload",
     }
@@ -168,6 +168,7 @@ fn kind(record: &RecordInfo) -> &'static str {
 fn payload(record: &RecordInfo) -> &'static str {
     match record.payload {
         PayloadStatus::Good => "good",
+        PayloadStatus::Encrypted => "encrypted",
         PayloadStatus::BadCrc => "bad_crc",
         PayloadStatus::BadHash => "bad_hash",
         PayloadStatus::Punched => "punched",
@@ -253,7 +254,7 @@ fn superblock_json(
         path: path.to_string_lossy().into_owned(),
         superblock: file.number,
         dir: file.dir.0,
-        format: FORMAT_VERSION,
+        format: file.format(),
         file_bytes: file.file_bytes,
         header: if file.damaged_copy.is_some() { "one copy damaged" } else { "sound" },
         footer,
@@ -284,12 +285,14 @@ fn superblock_text(
         FooterState::Missing => "none: it is being written, or was when its writer ended".to_owned(),
         FooterState::Unreadable => "the disk failed to read it".to_owned(),
     };
+    let key = file.key_id.map(|key| format!(", encrypted with key {key}")).unwrap_or_default();
     let bytes = file.file_bytes;
     let mut text = format!(
-        "superblock  {} of data directory {}, format {FORMAT_VERSION}\nfile        {}\nlength      {} ({bytes} bytes)\n\
+        "superblock  {} of data directory {}, format {}{key}\nfile        {}\nlength      {} ({bytes} bytes)\n\
          header      {header}\nfooter      {footer}\n",
         file.number,
         file.dir,
+        file.format(),
         vs_core::text::sanitize(&path.to_string_lossy()),
         human_bytes(bytes),
     );
@@ -396,6 +399,7 @@ fn checksum_results(record: &RecordInfo) -> [&'static str; 2] {
     match (record.kind, record.payload) {
         (RecordKind::Tombstone, _) => ["–", "–"],
         (_, PayloadStatus::Good) => ["ok", "ok"],
+        (_, PayloadStatus::Encrypted) => ["ok", "encrypted"],
         (_, PayloadStatus::BadCrc) => ["bad", "bad"],
         (_, PayloadStatus::BadHash) => ["ok", "bad"],
         (_, PayloadStatus::Punched) => ["punched", "punched"],

@@ -1,11 +1,15 @@
 //! The commands of `vsd`, one file or folder each.
 
+pub(crate) mod admin_token;
 pub(crate) mod config_flags;
 mod file_owner;
 pub(crate) mod fsck;
+pub(crate) mod healthcheck;
 pub(crate) mod init;
 pub(crate) mod inspect;
+pub(crate) mod new_key;
 pub(crate) mod recover;
+pub(crate) mod routers;
 pub(crate) mod serve;
 pub(crate) mod snapshot;
 pub(crate) mod stopped_node;

@@ -32,6 +32,7 @@ use crate::{
         quorum::{self, NodeProbe},
     },
     system::{print, wall_ms},
+    tls::node::NodeTls,
 };
 
 /// Characters of the cluster's id to type as confirmation.
@@ -61,6 +62,8 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
     let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
+    // the other nodes answer only to its certificate
+    NodeTls::load(&config, data_dir::load_member_identity(root)?.node)?;
     if args.dry_run {
         let identity = data_dir::load_member_identity(root)?;
         let _lock = data_dir::lock_read_only(root)?;

@@ -1,39 +1,31 @@
 //! `vsd serve`: one node from start to stop. What a role needs is started before it, and stopped after it.
 
-use std::{
-    io::IsTerminal,
-    net::SocketAddr,
-    path::Path,
-    sync::{Arc, OnceLock},
-    time::Duration,
-};
+use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
 use tokio::{
     net::TcpListener,
     sync::{Notify, watch},
     task::JoinHandle,
 };
-use tokio_util::sync::CancellationToken;
+use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
 use vs_client::connect::chunk::ChunkClient;
-use vs_core::{
-    error::{ErrorCode, Exit, Failure},
-    id::NodeId,
-};
+use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
-use vsd_core::meta::{Command, table::Role};
+use vsd_core::{
+    meta::{Command, table::Role},
+    storage::cipher::KeyRing,
+};
 
-use super::file_owner::FileOwner;
+use super::{
+    file_owner::FileOwner,
+    routers::{NodeCounters, routers},
+};
 use crate::{
-    api::{
-        self,
-        listen::{self, Probes, Routers},
-        services::Services,
-        views::ViewCounter,
-    },
+    access::switch,
+    api::{services::Services, views::ViewCounter},
     cluster::{chunks::ChunkSender, io::DaemonHost},
-    config::{Config, LogFormat, node_spec},
-    gateway::{self, state::Gateway},
+    config::{Config, node_spec},
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -42,6 +34,7 @@ use crate::{
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
+    logging::init_logging,
     maintenance::{
         service::MaintenanceService,
         worker::{MaintenanceWorker, maintenance_config},
@@ -51,13 +44,19 @@ use crate::{
         handle::Meta,
         meta_node::{MetaOptions, OpenMode},
     },
+    operations::upgrade::UpgradeTimer,
+    port::{
+        gate::{Gate, Routers},
+        listen,
+    },
     repair::{executor::spawn_repairer, service::RepairService},
-    storage::{disk::RealDisk, http, reserve::MetaReserve, store::ChunkStore},
+    storage::{disk::RealDisk, key_file::load_keys, reserve::MetaReserve, store::ChunkStore},
     system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms},
     testing::{
-        faults::{FaultInjector, FaultService, fault_injector},
+        faults::{FaultInjector, fault_injector},
         faulty_disk::open_faulty,
     },
+    tls::node::NodeTls,
     upload::sessions::{Uploader, UploaderOptions},
 };
 
@@ -78,7 +77,7 @@ const FATAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Runs a node until a signal ends it. `supervisor` is the `vsd dev` that started it, if one did: then labs can inject
 /// faults.
 pub(crate) fn main(config: &Config, mode: &StartMode, supervisor: Option<SocketAddr>) -> Result<Exit, Failure> {
-    init_logging(config)?;
+    init_logging(&config.log)?;
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
     let _owner = FileOwner::of_data_dir(config);
@@ -95,22 +94,31 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
     let starting = tokio::spawn(extend_start_timeout());
     // the nodes of `vsd dev` are thrown away
     let marker = MarkerFile::of(config).filter(|_| faults.is_none());
+    let keys = load_keys(&config.storage)?;
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
-    let listener = bind(config).await?;
+    let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
+    let web_listener =
+        match config.gateway.http_listen.parse().ok().filter(|_| config.node.roles.contains(&Role::Gateway)) {
+            Some(addr) => Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?),
+            None => None,
+        };
     let seeds = tokio::select! {
         seeds = find_cluster(&mut data, config, mode.members(), marker.as_ref()) => seeds?,
         signal = &mut stop => return Ok(exit_for_signal(signal)),
     };
 
     let reserve = Arc::new(MetaReserve::open(&data.meta()));
-    let meta = Meta::open(meta_options(config, &data, seeds)).await?;
+    let meta = Meta::open(meta_options(config, &data, seeds)?).await?;
     data.set_incarnation(meta.incarnation())?;
     let (closing, closed) = watch::channel(false);
-    let routers = Arc::new(OnceLock::new());
-    let server =
-        tokio::spawn(listen::serve(listener, meta.acceptor(), routers.clone(), wait_until_closed(closed.clone())));
+    let gate = Arc::new(Gate::new(config, meta.clone()));
+    let ports = std::iter::once((listener, false)).chain(web_listener.map(|listener| (listener, true)));
+    let serving = ports.map(|(listener, is_web_port)| {
+        listen::serve(listener, is_web_port, gate.clone(), wait_until_closed(closed.clone()))
+    });
+    let server = tokio::spawn(futures::future::join_all(serving));
     let started = tokio::select! {
-        started = RunningNode::start(config, &mut data, &meta, &reserve, closed, faults) => Some(started),
+        started = Box::pin(RunningNode::start(config, &mut data, &gate, &reserve, keys, closed, faults)) => Some(started),
         signal = &mut stop => {
             tracing::info!(%signal, "stopping before the node was ready");
             None
@@ -121,7 +129,7 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
             if let Some(marker) = marker {
                 marker.keep_updated(data.identity.cluster, meta.clone());
             }
-            let _ = routers.set(ready_routers);
+            let _ = gate.routers.set(ready_routers);
             running
         }
         ended => {
@@ -187,6 +195,8 @@ struct RunningNode {
     send_last_report: watch::Sender<bool>,
     /// Notified when the cluster knows of a fault in a directory that this node opened as sound.
     restart_needed: Arc<Notify>,
+    /// They follow the cluster to TLS and to its next version.
+    background: [AbortOnDropHandle<()>; 2],
 }
 
 impl RunningNode {
@@ -194,22 +204,26 @@ impl RunningNode {
     async fn start(
         config: &Config,
         data: &mut DataDir,
-        meta: &Meta,
+        gate: &Arc<Gate>,
         reserve: &Arc<MetaReserve>,
+        keys: KeyRing,
         closed: watch::Receiver<bool>,
         faults: Option<&Arc<FaultInjector>>,
     ) -> Result<(Self, Routers), Failure> {
+        let meta = &gate.meta;
         wait_for_log(meta).await?;
         data.set_member()?;
+        switch::prepare(config, meta).await?;
         let node = data.identity.node;
         let open_disk = |path: &Path, lock| match faults {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
             None => RealDisk::new(path, Some(lock)),
         };
-        let (store, registration) = open_storage_dirs(config, data, meta, node_spec(config), &open_disk).await?;
+        let (store, registration) = open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
+switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
         meta.set_node_info_source(local_node_info(&store, reserve, &config.node.roles));
-        let uploader = Uploader::start(uploader_options(config, data, &store), meta.clone()).await?;
+        let uploader = Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
         let maintenance = MaintenanceService::start(node, store.dirs_shared(), maintenance_config(&config.storage))?;
         let chunks = ChunkClient::with_local_address(source_ip(config));
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
@@ -228,10 +242,15 @@ impl RunningNode {
             started_ms: wall_ms(),
             shutdown: closed,
         };
-        let gateway =
-            config.node.roles.contains(&Role::Gateway).then(|| Arc::new(Gateway::new(config, services.clone())));
-        let fault_service = FaultService::new(node, store.clone(), faults.cloned());
-        let grpc = api::router(data.identity.cluster, services, fault_service)?;
+        let (config, upgrade) = (Arc::new(config.clone()), UpgradeTimer::new(config, meta.clone()));
+        let counters = NodeCounters {
+            reserve: reserve.clone(),
+            gc: gc.clone(),
+            repair_sender: sender,
+            gate: Arc::downgrade(gate),
+        };
+        let routers = routers(&config, services, upgrade.clone(), counters, faults)?;
+        let background = [tokio::spawn(upgrade.run()), tokio::spawn(switch::keep_following(config, meta.clone()))];
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
         let reporting =
@@ -246,40 +265,13 @@ impl RunningNode {
             fault_reporter: tokio::spawn(reporting),
             send_last_report,
             restart_needed,
+            background: background.map(AbortOnDropHandle::new),
         };
-        let http = router(running.store.clone(), node, running.probes(meta, reserve, sender, gateway.clone()));
-        let http = http.merge(gateway.map(gateway::routes::router).unwrap_or_default());
-        Ok((running, Routers { grpc, http }))
+        Ok((running, routers))
     }
 
-    /// The port is open only while the node can serve, so readiness only tells whether a directory takes writes.
-    fn probes(
-        &self,
-        meta: &Meta,
-        reserve: &Arc<MetaReserve>,
-        repair_sender: ChunkSender,
-        gateway: Option<Arc<Gateway>>,
-    ) -> Probes {
-        let (store, maintenance, gc) = (self.store.clone(), self.maintenance.clone(), self.gc.clone());
-        let (uploader, meta, reserve) = (self.uploader.clone(), meta.clone(), reserve.clone());
-        let readiness = store.clone();
-        let metrics = move || {
-            [
-                store.metrics(),
-                meta.metrics(),
-                reserve.metrics(),
-                maintenance.metrics(),
-                uploader.metrics(),
-                gc.metrics(),
-                gateway.as_ref().map(|gateway| gateway.metrics()).unwrap_or_default(),
-                repair_sender.metrics("repair"),
-            ]
-            .concat()
-        };
-        Probes { ready: Arc::new(move || readiness.ready()), metrics: Arc::new(metrics) }
-    }
-
-    async fn stop(self, meta: &Meta, server: JoinHandle<()>, closing: &watch::Sender<bool>) {
+    async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
+        drop(self.background);
         self.gc.stop();
         self.repairer_stop.cancel();
         let _ = self.repairer_task.await;
@@ -346,8 +338,9 @@ fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>, roles: &
     })
 }
 
-fn uploader_options(config: &Config, data: &DataDir, store: &ChunkStore) -> UploaderOptions {
+fn uploader_options(config: &Config, data: &DataDir, store: &ChunkStore, keys: KeyRing) -> UploaderOptions {
     UploaderOptions {
+        keys,
         node: data.identity.node,
         source_ip: source_ip(config),
         spool: data.spool(),
@@ -370,18 +363,18 @@ fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
     });
 }
 
-async fn bind(config: &Config) -> Result<TcpListener, Failure> {
-    TcpListener::bind(config.node.listen).await.map_err(|error| {
-        Failure::new(ErrorCode::Conflict, format!("cannot listen on {}", config.node.listen))
+async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
+    TcpListener::bind(addr).await.map_err(|error| {
+        Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
             .because(error)
-            .hint("name another port with `--listen 127.0.0.1:7410`")
+            .hint(format!("name another port with `{other}`"))
     })
 }
 
-fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> MetaOptions {
+fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> Result<MetaOptions, Failure> {
     let identity = &data.identity;
     let first = Command::Bootstrap { cluster: identity.cluster, node: node_spec(config), dirs: Vec::new() };
-    MetaOptions {
+    Ok(MetaOptions {
         dir: data.meta(),
         cluster: identity.cluster,
         incarnation: identity.incarnation,
@@ -395,7 +388,8 @@ fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> MetaOptions {
         },
         seeds,
         snapshot_entries: config.metadata.snapshot_entries,
-    }
+        tls: NodeTls::load(config, identity.node)?,
+    })
 }
 
 /// Reports failed syncs: the cluster remembers them, so that a directory does not look sound again after a restart.
@@ -442,24 +436,7 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     }
 }
 
-fn init_logging(config: &Config) -> Result<(), Failure> {
-    // openraft logs every message that a dead node does not take; what an operator must know is logged by `meta`
-    let filter = tracing_subscriber::EnvFilter::try_new(format!("openraft=off,{}", config.log.level))
-        .map_err(|error| Failure::new(ErrorCode::Config, "log.level is not valid").because(error))?;
-    let builder = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);
-    match config.log.format {
-        LogFormat::Json => builder.json().flatten_event(true).init(),
-        LogFormat::Text => builder.with_ansi(std::io::stderr().is_terminal()).init(),
-    }
-    Ok(())
-}
-
 /// Roles as text, for logs.
 pub(crate) fn role_names(roles: &[Role]) -> String {
     roles.iter().map(|role| role.as_str()).collect::<Vec<_>>().join(",")
-}
-
-/// What every node answers over HTTP/1.1: chunks and probes.
-pub(crate) fn router(store: Arc<ChunkStore>, node: NodeId, probes: Probes) -> axum::Router {
-    http::router(store, node).merge(listen::router(probes))
 }

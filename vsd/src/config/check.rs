@@ -10,7 +10,7 @@ use vsd_core::{
 };
 
 use super::{
-    keys::{Config, GatewayConfig, NodeConfig, StorageConfig},
+    keys::{Config, GatewayConfig, NodeConfig, StorageConfig, parse_network},
     units::ByteSize,
 };
 
@@ -21,7 +21,7 @@ const LOG_TARGETS: &[&str] = &["vsd", "vsd_core", "vs_client", "openraft", "toni
 
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
-    let Config { node, log, metadata, storage, upload, media, gateway } = config;
+    let Config { node, log, metadata, storage, upload, media, gateway, limits: _ } = config;
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
@@ -59,13 +59,9 @@ impl Findings {
     }
 
     fn check_node(&mut self, node: &NodeConfig) {
-        let NodeConfig { listen, advertise, .. } = node;
+        let advertise = &node.advertise;
         self.require(!node.roles.is_empty(), "node.roles", "is empty");
-        let why = format!(
-            "refusing to listen on {listen}: connections have no encryption and no authentication; set node.insecure \
-             (or `--insecure`) if you trust the network"
-        );
-        self.require(listen.ip().is_loopback() || node.insecure, "node.listen", why);
+
         let why = not_host_port(advertise);
         self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);
         let addr = node.advertised_addr();
@@ -99,6 +95,23 @@ impl Findings {
                 format!("`{origin}` is not an origin like https://example.org"),
             );
         }
+        let is_addr = gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
+        self.require(is_addr, "gateway.http_listen", "is not an address like 0.0.0.0:7480");
+        let is_url = matches!(gateway.url.trim_end_matches('/').split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+        self.require(
+            gateway.url.is_empty() || is_url,
+            "gateway.url",
+            "is not an origin like https://films.example.org",
+        );
+        let is_pair = gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
+        self.require(is_pair, "gateway.key", "and gateway.certificate are needed together");
+        for proxy in &gateway.proxies {
+            self.require(
+                parse_network(proxy).is_some(),
+                "gateway.proxies",
+                format!("`{proxy}` is not like 10.0.0.2 or 10.0.0.0/24"),
+            );
+        }
         self.require(gateway.cache.0 >= 16 << 20, "gateway.cache", "must be at least 16MiB");
     }
 
@@ -118,6 +131,13 @@ impl Findings {
             let shown = dir.display();
             self.require(dir.is_absolute(), "storage.dirs", format!("{shown} is not an absolute path"));
             self.require(!storage.dirs[..nth].contains(dir), "storage.dirs", format!("{shown} is named twice"));
+        }
+        for dir in &storage.plain_dirs {
+            self.require(
+                storage.dirs.contains(dir),
+                "storage.plain_dirs",
+                format!("{} is not in storage.dirs", dir.display()),
+            );
         }
         self.check_percent("storage.full_percent", storage.full_percent);
         self.check_percent("storage.warn_percent", storage.warn_percent);

@@ -1,11 +1,18 @@
 //! Every key of the configuration, with its default.
 
-use std::{fmt, net::SocketAddr, path::PathBuf, time::Duration};
+use std::{
+    fmt,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    path::PathBuf,
+    time::Duration,
+};
 
+use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use vsd_core::meta::table::{NodeSpec, Role};
 
 use super::units::{ByteRate, ByteSize, HumanDuration};
+use crate::system::{REACHABLE_HOST, host_name};
 
 /// Everything that can be configured.
 #[derive(Clone, Debug, PartialEq, Default, Serialize, Deserialize)]
@@ -18,6 +25,7 @@ pub struct Config {
     pub upload: UploadConfig,
     pub media: MediaConfig,
     pub gateway: GatewayConfig,
+    pub limits: LimitsConfig,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -32,6 +40,8 @@ pub struct NodeConfig {
     pub advertise: String,
     pub zone: String,
     pub insecure: bool,
+    /// Of a join token. Empty means none.
+    pub token_file: PathBuf,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -52,6 +62,7 @@ pub enum LogFormat {
 #[serde(default, deny_unknown_fields)]
 pub struct MetadataConfig {
     pub snapshot_entries: u64,
+    pub upgrade_delay: HumanDuration,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -65,6 +76,9 @@ pub struct StorageConfig {
     pub scrub_interval: HumanDuration,
     pub compact_rate: ByteRate,
     pub compact_garbage_percent: u8,
+    /// Empty means the systemd credential `storage-key`, or no encryption.
+    pub key_file: PathBuf,
+    pub plain_dirs: Vec<PathBuf>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -90,11 +104,61 @@ pub struct GatewayConfig {
     pub hosts: Vec<String>,
     pub cors_origins: Vec<String>,
     pub cache: ByteSize,
+    /// Empty means none.
+    pub http_listen: String,
+    pub url: String,
+    pub certificate: PathBuf,
+    pub key: PathBuf,
+    /// Addresses and networks.
+    pub proxies: Vec<String>,
+}
+
+/// On each node. 0 means no limit.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct LimitsConfig {
+    pub token_requests_per_s: u64,
+    pub token_bandwidth: ByteRate,
+    pub token_uploads: usize,
+    pub address_requests_per_s: u64,
+    pub address_bandwidth: ByteRate,
+    pub address_uploads: usize,
+    pub address_connections: usize,
+    pub failed_logins_per_min: u64,
+}
+
+impl Default for LimitsConfig {
+    fn default() -> Self {
+        Self {
+            token_requests_per_s: 2_000,
+            token_bandwidth: ByteRate(0),
+            token_uploads: 16,
+            address_requests_per_s: 5_000,
+            address_bandwidth: ByteRate(0),
+            address_uploads: 32,
+            address_connections: 512,
+            failed_logins_per_min: 5,
+        }
+    }
+}
+
+/// An entry of `gateway.proxies`.
+pub(crate) fn parse_network(text: &str) -> Option<IpNet> {
+    text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from)).ok()
 }
 
 impl Default for GatewayConfig {
     fn default() -> Self {
-        Self { hosts: Vec::new(), cors_origins: Vec::new(), cache: ByteSize(256 << 20) }
+        Self {
+            hosts: Vec::new(),
+            cors_origins: Vec::new(),
+            cache: ByteSize(256 << 20),
+            http_listen: String::new(),
+            url: String::new(),
+            certificate: PathBuf::new(),
+            key: PathBuf::new(),
+            proxies: Vec::new(),
+        }
     }
 }
 
@@ -109,6 +173,7 @@ impl Default for NodeConfig {
             advertise: String::new(),
             zone: "default".to_owned(),
             insecure: false,
+            token_file: PathBuf::new(),
         }
     }
 }
@@ -117,7 +182,30 @@ impl NodeConfig {
     /// Where others reach this node.
     #[must_use]
     pub fn advertised_addr(&self) -> String {
-        if self.advertise.is_empty() { self.listen.to_string() } else { self.advertise.clone() }
+        match self.advertise.as_str() {
+            "" if self.listen.ip().is_unspecified() => format!("{}:{}", *REACHABLE_HOST, self.listen.port()),
+            "" => self.listen.to_string(),
+            named => named.to_owned(),
+        }
+    }
+
+    /// Where a process on this machine reaches it.
+    pub(crate) fn local_addr(&self) -> SocketAddr {
+        let ip = match self.listen.ip() {
+            IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
+            ip if ip.is_unspecified() => Ipv6Addr::LOCALHOST.into(),
+            ip => ip,
+        };
+        SocketAddr::new(ip, self.listen.port())
+    }
+
+    /// Whether it may not run without TLS and accounts.
+    pub(crate) fn needs_tls(&self) -> bool {
+        !self.listen.ip().is_loopback() && !self.insecure
+    }
+
+    pub(crate) fn advertised_host(&self) -> String {
+        self.advertised_addr().rsplit_once(':').unwrap_or_default().0.to_owned()
     }
 }
 
@@ -129,7 +217,7 @@ impl Default for LogConfig {
 
 impl Default for MetadataConfig {
     fn default() -> Self {
-        Self { snapshot_entries: 20_000 }
+        Self { snapshot_entries: 20_000, upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)) }
     }
 }
 
@@ -143,6 +231,8 @@ impl Default for StorageConfig {
             scrub_interval: HumanDuration(Duration::from_secs(14 * 86_400)),
             compact_rate: ByteRate(20 << 20),
             compact_garbage_percent: 25,
+            key_file: PathBuf::new(),
+            plain_dirs: Vec::new(),
         }
     }
 }
@@ -191,6 +281,30 @@ impl Config {
             _ => Vec::new(),
         };
         table.into_iter().flat_map(section).collect()
+    }
+
+    /// Names and addresses of this machine that no stranger controls.
+    pub(crate) fn own_hosts(&self) -> Vec<String> {
+        let advertised = self.node.advertised_host().trim_matches(['[', ']']).to_owned();
+        [
+            advertised,
+            format!("{}.local", host_name()),
+            host_name(),
+            "localhost".into(),
+            "127.0.0.1".into(),
+            "::1".into(),
+        ]
+        .into()
+    }
+
+    /// Where browsers reach a library with accounts.
+    pub(crate) fn web_url(&self) -> String {
+        match self.gateway.http_listen.parse::<SocketAddr>() {
+            _ if !self.gateway.url.is_empty() => self.gateway.url.trim_end_matches('/').to_owned(),
+            Ok(plain) if plain.ip().is_unspecified() => format!("http://{}:{}", *REACHABLE_HOST, plain.port()),
+            Ok(plain) => format!("http://{plain}"),
+            Err(_) => format!("https://{}", self.node.advertised_addr()),
+        }
     }
 
     /// The directories of chunks.

@@ -9,8 +9,10 @@ mod keys;
 mod load;
 mod units;
 
-pub(crate) use keys::node_spec;
-pub use keys::{Config, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig, StorageConfig, UploadConfig};
+pub use keys::{
+    Config, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig, StorageConfig, UploadConfig,
+};
+pub(crate) use keys::{node_spec, parse_network};
 pub(crate) use load::environment;
 pub use load::{ConfigSources, env_var_name};
 pub use units::{ByteRate, ByteSize, HumanDuration};

@@ -32,6 +32,7 @@ use super::{
     state::{Gateway, Shared},
     videos::{ListParams, page_json},
 };
+use crate::caller::{REQUEST, this_request};
 
 const EVENT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a status waits for what only the leader knows.
@@ -49,7 +50,7 @@ fn list_json(items: impl Iterator<Item = impl Serialize>, next: &str) -> Value {
 }
 
 fn nodes_json(nodes: &[v1::NodeInfo]) -> Value {
-    list_json(nodes.iter().map(|node| NodeRow::new(node, None)), "")
+    list_json(nodes.iter().filter(|node| !node.hidden).map(|node| NodeRow::new(node, None)), "")
 }
 
 pub(super) async fn nodes(State(gateway): Shared) -> Reply {
@@ -128,7 +129,7 @@ pub(super) async fn events(State(gateway): Shared) -> Reply {
     let slot = gateway.event_slots.clone().try_acquire_owned();
     let slot = slot.map_err(|_| Failure::new(ErrorCode::Busy, "too many clients follow the events of this node"))?;
     let (sender, events) = mpsc::channel::<Result<_, Infallible>>(1);
-    tokio::spawn(async move {
+    tokio::spawn(REQUEST.scope(this_request(), async move {
         let (_slot, mut sent, mut shutdown) = (slot, HashMap::new(), gateway.services.shutdown.clone());
         while !sender.is_closed() {
             for (name, value) in gateway.watched().await {
@@ -141,6 +142,6 @@ pub(super) async fn events(State(gateway): Shared) -> Reply {
                 return;
             }
         }
-    });
+    }));
     Ok(Sse::new(ReceiverStream::new(events)).keep_alive(KeepAlive::default()).into_response())
 }

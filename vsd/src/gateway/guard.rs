@@ -14,9 +14,10 @@ use axum::{
 use tokio::sync::watch;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
+use vsd_core::access::caller::Caller;
 
 use super::http::{Problem, header_text};
-use crate::config::Config;
+use crate::{caller::this_request, config::Config};
 
 /// Rises when a route or a key goes, or changes its meaning.
 pub(super) const API_VERSION: &str = "1";
@@ -30,25 +31,28 @@ const DEFAULT_HEADERS: [(&str, &str); 7] = [
     ("vs-api-version", API_VERSION),
     ("x-content-type-options", "nosniff"),
 ];
-const CORS_HEADERS: [&str; 3] =
-    ["access-control-allow-methods", "access-control-allow-headers", "access-control-expose-headers"];
+/// The wildcard does not cover `Authorization`. Cookies are never allowed.
+const CORS_HEADERS: [(&str, &str); 3] = [
+    ("access-control-allow-methods", "*"),
+    ("access-control-allow-headers", "*, authorization"),
+    ("access-control-expose-headers", "*"),
+];
 
 #[derive(Debug)]
 pub(super) struct AllowedNames {
     /// The advertised name, and those of the machine.
     own: Vec<String>,
     configured: Vec<String>,
+    url: String,
     cors_origins: Vec<String>,
     cluster: watch::Receiver<Arc<v1::ClusterState>>,
 }
 
 impl AllowedNames {
     pub(super) fn new(config: &Config, cluster: watch::Receiver<Arc<v1::ClusterState>>) -> Self {
-        let machine = nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned();
-        let advertised = config.node.advertised_addr().parse::<Authority>().map(|addr| addr.host().to_owned());
-        let own = [format!("{machine}.local"), machine, "localhost".to_owned()].into_iter().chain(advertised).collect();
         Self {
-            own,
+            own: config.own_hosts(),
+            url: config.web_url(),
             configured: config.gateway.hosts.clone(),
             cors_origins: config.gateway.cors_origins.clone(),
             cluster,
@@ -57,17 +61,25 @@ impl AllowedNames {
 
     /// Returns the origin that CORS lets read the answer, if it is another one.
     fn check(&self, request: &Request) -> Result<Option<HeaderValue>, Failure> {
-        let host = request.uri().authority().map(Authority::as_str).or(header_text(request.headers(), header::HOST));
+        let host = host_of(request);
         let name = host.map(name_of).unwrap_or_default();
         let is_ip = name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
-        if !is_ip && !contains(&self.own, &name) && !contains(&self.configured, &name) {
+        // with accounts such a site gets nothing, because it lacks the cookie
+        if matches!(this_request().caller, Caller::Anybody)
+            && !is_ip
+            && !contains(&self.own, &name)
+            && !contains(&self.configured, &name)
+        {
             return Err(Failure::new(ErrorCode::Denied, format!("this library does not answer to the name `{name}`"))
                 .hint("use its IP address, or add the name to gateway.hosts"));
         }
         let Some(origin) = header_text(request.headers(), header::ORIGIN) else { return Ok(None) };
         let site = origin.split_once("://").unwrap_or_default().1;
         // a proxy in front may send another `Host` than the browser did
-        if host == Some(site) || contains(&self.configured, site) {
+        if host == Some(site)
+            || origin == self.url && !matches!(this_request().caller, Caller::Anybody)
+            || contains(&self.configured, site)
+        {
             return Ok(None);
         }
         if contains(&self.cors_origins, origin) || (request.method() == Method::GET && self.is_node(site)) {
@@ -85,7 +97,11 @@ impl AllowedNames {
     }
 }
 
-fn name_of(host: &str) -> String {
+pub(crate) fn host_of(request: &Request) -> Option<&str> {
+    request.uri().authority().map(Authority::as_str).or(header_text(request.headers(), header::HOST))
+}
+
+pub(crate) fn name_of(host: &str) -> String {
     host.parse::<Authority>().map(|host| host.host().trim_end_matches('.').to_owned()).unwrap_or_default()
 }
 
@@ -101,8 +117,7 @@ pub(super) async fn guard(State(names): State<Arc<AllowedNames>>, request: Reque
         Ok(None) => next.run(request).await,
         Ok(Some(origin)) => {
             let response = if is_preflight { StatusCode::NO_CONTENT.into_response() } else { next.run(request).await };
-            ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)], CORS_HEADERS.map(|name| (name, "*")), response)
-                .into_response()
+            ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)], CORS_HEADERS, response).into_response()
         }
     };
     for (name, value) in DEFAULT_HEADERS {

@@ -19,12 +19,14 @@ const BODY_IDLE: Duration = Duration::from_secs(45);
 pub(super) type Reply = Result<Response, Problem>;
 
 #[derive(Clone, Debug)]
-pub(super) struct Problem(pub(super) StatusCode, pub(super) Failure);
+pub(crate) struct Problem(pub(crate) StatusCode, pub(crate) Failure);
 
 impl From<Failure> for Problem {
     fn from(failure: Failure) -> Self {
         let status = match failure.code.exit_status() {
             _ if failure.code == ErrorCode::MediaRejected => StatusCode::UNPROCESSABLE_ENTITY,
+            _ if failure.code == ErrorCode::Unauthenticated => StatusCode::UNAUTHORIZED,
+            _ if failure.code == ErrorCode::Limited => StatusCode::TOO_MANY_REQUESTS,
             Exit::Usage => StatusCode::BAD_REQUEST,
             Exit::NotAllowed => StatusCode::FORBIDDEN,
             Exit::NotFound => StatusCode::NOT_FOUND,
@@ -52,8 +54,20 @@ impl IntoResponse for Problem {
             "title": what, "status": status.as_u16(), "detail": why.join("; "),
             "code": code.name(), "hint": hint, "retryable": code.is_retryable(),
         });
+        let advice = match code {
+            ErrorCode::Unauthenticated => Some([(header::WWW_AUTHENTICATE, "Bearer")]),
+            ErrorCode::Limited => Some([(header::RETRY_AFTER, "1")]),
+            _ => None,
+        };
         // the extension lets a browser get a page instead
-        (*status, axum::Extension(self.clone()), typed("application/problem+json", format!("{body}\n"))).into_response()
+        (
+            *status,
+            advice,
+            axum::Extension(*code),
+            axum::Extension(self.clone()),
+            typed("application/problem+json", format!("{body}\n")),
+        )
+            .into_response()
     }
 }
 
@@ -88,16 +102,16 @@ pub(super) fn json_reply(value: impl Serialize) -> Reply {
     Ok(typed("application/json", format!("{}\n", json!(value))))
 }
 
-pub(super) fn header_text(headers: &HeaderMap, name: impl header::AsHeaderName) -> Option<&str> {
+pub(crate) fn header_text(headers: &HeaderMap, name: impl header::AsHeaderName) -> Option<&str> {
     headers.get(name).map(|value| value.to_str().unwrap_or_default())
 }
 
-pub(super) fn wants_page(headers: &HeaderMap) -> bool {
+pub(crate) fn wants_page(headers: &HeaderMap) -> bool {
     header_text(headers, header::ACCEPT).is_some_and(|accept| accept.starts_with("text/html"))
 }
 
 /// The query string.
-pub(super) struct Params<T>(pub(super) T);
+pub(crate) struct Params<T>(pub(super) T);
 
 impl<S: Sync, T: DeserializeOwned> FromRequestParts<S> for Params<T> {
     type Rejection = Problem;

@@ -6,8 +6,8 @@
 //! - Every route is behind [`guard`], and in `proto/openapi.json`.
 
 mod cluster;
-mod guard;
-mod http;
+pub(crate) mod guard;
+pub(crate) mod http;
 mod media;
 pub(crate) mod routes;
 pub(crate) mod state;
@@ -16,4 +16,4 @@ mod thumbnails;
 mod tus;
 mod uploads;
 mod videos;
-mod web;
+pub(crate) mod web;

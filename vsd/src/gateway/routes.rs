@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::{
-    Router,
+    Extension, Router,
     handler::Handler,
     http::StatusCode,
     middleware::{from_fn, from_fn_with_state, map_request},
@@ -16,7 +16,7 @@ use super::{
     http::{Problem, invalid, limit_idle_time, not_found, typed},
     state::Gateway,
     streams, thumbnails, tus, uploads, videos,
-    web::{frame, library, status, upload, watch},
+    web::{frame, library, login, status, upload, watch},
 };
 
 const OPENAPI: &str = include_str!("../../../proto/openapi.json");
@@ -33,6 +33,9 @@ fn routes() -> Vec<(&'static str, &'static str, MethodRouter<Arc<Gateway>>)> {
         get "/" => library::page,
         get "/watch/{id}" => watch::page,
         post "/watch/{id}" => watch::change,
+        get "/login" => login::page,
+        post "/login" => login::login,
+        post "/logout" => login::logout,
         get "/status" => status::page,
         get "/upload" => upload::page,
         get "/assets/{version}/{file}" => frame::asset,
@@ -72,12 +75,22 @@ fn routes() -> Vec<(&'static str, &'static str, MethodRouter<Arc<Gateway>>)> {
 
 pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
     let router = routes().into_iter().fold(Router::new(), |router, (_, path, handler)| router.route(path, handler));
-    router
+    let router = router
         .fallback(async || Problem::from(not_found("such page").hint("/openapi.json lists the routes")))
         .method_not_allowed_fallback(async || {
             Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
         })
-        .layer(map_request(limit_idle_time))
+        .layer(map_request(limit_idle_time));
+    with_guard(router, gateway)
+}
+
+/// Answers with the [`Problem`] among the extensions of a request, as a route would.
+pub(crate) fn refusals(gateway: Arc<Gateway>) -> Router {
+    with_guard(Router::new().fallback(async |Extension(problem): Extension<Problem>| problem), gateway)
+}
+
+fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
+    router
         .layer(from_fn(frame::problems_as_pages))
         .layer(from_fn_with_state(gateway.names.clone(), guard))
         .with_state(gateway)
@@ -100,10 +113,10 @@ mod tests {
             .iter()
             .flat_map(|(path, methods)| methods.keys().map(|method| (method.as_str(), path.as_str())))
             .collect();
-        let of_every_node = ("get", "/metrics");
+        let of_every_node = [("get", "/metrics"), ("get", "/healthz")];
         assert_eq!(
             described,
-            routes().into_iter().map(|(method, path, _)| (method, path)).chain([of_every_node]).collect()
+            routes().into_iter().map(|(method, path, _)| (method, path)).chain(of_every_node).collect()
         );
     }
 }

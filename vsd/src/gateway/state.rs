@@ -39,10 +39,12 @@ use super::{
     media::{ChunkCache, Media},
 };
 use crate::{
+    access::passwords::Passwords,
     api::services::{Services, asset_of, find_video},
     config::Config,
     join::request::source_ip,
     meta::StateRead,
+    metrics::Metrics,
     rpc::internal_error,
     upload::runner::FfmpegRunner,
 };
@@ -64,6 +66,7 @@ pub(crate) struct Gateway {
     pub(super) services: Services,
     /// This node, as any client reaches it.
     pub(super) client: FailoverClient,
+    pub(super) passwords: Arc<Passwords>,
     pub(super) names: Arc<AllowedNames>,
     pub(super) ffmpeg: FfmpegRunner,
     pub(super) chunks: Arc<ChunkCache>,
@@ -88,7 +91,7 @@ where
 }
 
 impl Gateway {
-    pub(crate) fn new(config: &Config, services: Services) -> Self {
+    pub(crate) fn new(config: &Config, services: Services, passwords: Arc<Passwords>) -> Self {
         let small = config.gateway.cache.0 / SMALL_CACHE_DIVISOR;
         let chunks = ChunkCache {
             client: ChunkClient::with_local_address(source_ip(config)),
@@ -100,6 +103,7 @@ impl Gateway {
             client: FailoverClient::new(vec![config.node.advertised_addr()]),
             names: Arc::new(AllowedNames::new(config, services.meta.watch_cluster_state())),
             services,
+            passwords,
             ffmpeg: FfmpegRunner::new(config.media.clone()),
             chunks: Arc::new(chunks),
             thumbnails: cache(small, Bytes::len).build(),
@@ -142,27 +146,15 @@ impl Gateway {
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }
 
-    pub(crate) fn metrics(&self) -> String {
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
         let cached = self.chunks.cache.weighted_size() + self.thumbnails.weighted_size() + self.media.weighted_size();
         [
-            (
-                "served_bytes_total",
-                "counter",
-                "Bytes of videos sent to players.",
-                self.chunks.served_bytes.load(Relaxed),
-            ),
-            (
-                "fetched_bytes_total",
-                "counter",
-                "Bytes of chunks that the cache lacked.",
-                self.chunks.fetched_bytes.load(Relaxed),
-            ),
-            ("cache_bytes", "gauge", "Bytes in the cache.", cached),
+            ("served_bytes_total", "Bytes of videos sent to players.", self.chunks.served_bytes.load(Relaxed)),
+            ("fetched_bytes_total", "Bytes of chunks that the cache lacked.", self.chunks.fetched_bytes.load(Relaxed)),
+            ("cache_bytes", "Bytes in the cache.", cached),
         ]
-        .map(|(name, kind, help, value)| {
-            format!("# HELP vsd_gateway_{name} {help}\n# TYPE vsd_gateway_{name} {kind}\nvsd_gateway_{name} {value}\n")
-        })
-        .concat()
+        .into_iter()
+        .for_each(|(name, help, value)| to.total(&format!("gateway_{name}"), help, value));
     }
 }
 

@@ -27,11 +27,12 @@ use super::{
     http::{InPath, Problem, Reply, header_text, interrupted, invalid, json_reply, not_found, wants_page},
     state::{CALL_TIMEOUT, Gateway, Shared},
 };
+use crate::{caller::audit, upload::service::forward_as_caller};
 
 /// After a restart the spool is read again for its hash.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
 const FIELD_BYTES_MAX: u64 = 64 << 10;
-const FIELDS: [&str; 6] = ["title", "description", "tags", "renditions", "redundancy", "file"];
+const FIELDS: [&str; 7] = ["private", "title", "description", "tags", "renditions", "redundancy", "file"];
 
 /// A session, and the node that takes its bytes.
 pub(super) struct Upload {
@@ -43,7 +44,8 @@ impl Gateway {
     /// `fields` are those of the form, or the metadata of tus. A size of 0 is unknown.
     pub(super) async fn begin_upload(&self, mut fields: HashMap<String, String>, size: u64) -> Result<Upload, Failure> {
         let mut field = |name| fields.remove(name).unwrap_or_default();
-        let request = v1::BeginRequest {
+        let mut request = v1::BeginRequest {
+            private: !field("private").is_empty(),
             upload: UploadId::from_random(rand::random()).to_string(),
             file_name: field("filename"),
             title: field("title"),
@@ -59,6 +61,7 @@ impl Gateway {
             size,
             ..Default::default()
         };
+        forward_as_caller(&mut request);
         let begin = |client: Client, request| async move { client.upload().begin(request).await };
         self.find_upload(
             &self.client.query(CALL_TIMEOUT, request, begin).await?.value.session.unwrap_or_default().upload,
@@ -68,6 +71,7 @@ impl Gateway {
 
     pub(super) async fn find_upload(&self, id: &str) -> Result<Upload, Failure> {
         id.parse::<UploadId>().map_err(|_| not_found(&format!("upload `{id}`")))?;
+        self.services.uploader.check_owner(id).await?;
         let upload = Upload::at(self.client.client(CALL_TIMEOUT).await?, id).await?;
         if upload.session.node == self.services.node.0 || upload.session.state() >= v1::SessionState::Ready {
             return Ok(upload);
@@ -131,12 +135,14 @@ impl Upload {
 
     /// Refused unless exactly this many bytes are durable.
     pub(super) async fn finish(&mut self, size: u64) -> Result<(), Failure> {
+        audit(&self.session.upload);
         let request = v1::FinishRequest { upload: self.session.upload.clone(), size, ..Default::default() };
         self.session = call(FINISH_TIMEOUT, self.node.upload().finish(request)).await?;
         Ok(())
     }
 
     pub(super) async fn abort(&self) -> Result<(), Failure> {
+        audit(&self.session.upload);
         let request = v1::SessionRef { upload: self.session.upload.clone(), dry_run: false };
         call(CALL_TIMEOUT, self.node.upload().abort(request)).await.map(drop)
     }

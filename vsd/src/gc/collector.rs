@@ -29,6 +29,7 @@ use vsd_core::{
     storage::ChunkKey,
 };
 
+use crate::metrics::{Metrics, Value};
 use crate::{
     meta::handle::Meta,
     storage::{
@@ -78,24 +79,21 @@ impl GarbageCollector {
         Self { counters, stop }
     }
 
-    /// Metrics in Prometheus' text format.
-    pub(crate) fn metrics(&self) -> String {
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
         let GcCounters { dropped, dropped_bytes, outdated, failed, passes, pass_ms } = &*self.counters;
-        let of = |counter: &AtomicU64| counter.load(Relaxed).to_string();
-        let ms = pass_ms.load(Relaxed);
-        let seconds = format!("{}.{:03}", ms / 1_000, ms % 1_000);
+        let of = |counter: &AtomicU64| counter.load(Relaxed);
         let counters = [
-            ("dropped_total", "counter", "Copies dropped because they were not wanted.", of(dropped)),
-            ("dropped_bytes_total", "counter", "Bytes of those copies.", of(dropped_bytes)),
-            ("kept_void_total", "counter", "Drops not made because a sender knew more.", of(outdated)),
-            ("kept_failed_total", "counter", "Drops that a data directory did not make.", of(failed)),
-            ("passes_total", "counter", "Times that every chunk was asked about.", of(passes)),
-            ("pass_seconds", "gauge", "How long the last pass worked, without its waits.", seconds),
+            ("dropped_total", "Copies dropped because they were not wanted.", of(dropped)),
+            ("dropped_bytes_total", "Bytes of those copies.", of(dropped_bytes)),
+            ("kept_void_total", "Drops not made because a sender knew more.", of(outdated)),
+            ("kept_failed_total", "Drops that a data directory did not make.", of(failed)),
+            ("passes_total", "Times that every chunk was asked about.", of(passes)),
         ];
-        let text = |(name, kind, help, value)| {
-            format!("# HELP vsd_sweep_{name} {help}\n# TYPE vsd_sweep_{name} {kind}\nvsd_sweep_{name} {value}\n")
-        };
-        counters.map(text).concat()
+        for (name, help, value) in counters {
+            to.total(&format!("sweep_{name}"), help, value);
+        }
+        let seconds = Value::Fraction(Duration::from_millis(of(pass_ms)).as_secs_f64());
+        to.push("sweep_pass_seconds", "How long the last pass worked, without its waits.", Vec::new(), seconds);
     }
 
     pub(crate) fn stop(&self) {

@@ -28,17 +28,18 @@ use vsd_core::{
         Command, View,
         table::{DirRecord, DirSpec, DirState, NodeSpec, Response},
     },
-    storage::{Disk, EngineConfig, OpenError},
+    storage::{Disk, EngineConfig, OpenError, cipher::KeyRing},
 };
 
 use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten};
 use crate::{
-    config::Config,
+    config::{Config, node_spec},
     meta::{MetaError, StateRead, handle::Meta},
     storage::{
         directory::{DirLimits, Directory},
         disk::RealDisk,
         identity::{ClaimError, ClaimedDir, DirOwner},
+        key_file::keys_of_dir,
         store::{ChunkStore, UnusableDir},
     },
 };
@@ -126,7 +127,7 @@ pub(crate) async fn open_storage_dirs(
     config: &Config,
     data: &DataDir,
     meta: &Meta,
-    spec: NodeSpec,
+    keys: &KeyRing,
     open_disk: &OpenDisk<'_>,
 ) -> Result<(ChunkStore, NodeRegistration), Failure> {
     let node = data.identity.node;
@@ -137,7 +138,7 @@ pub(crate) async fn open_storage_dirs(
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
     let id = |claimed: &ClaimedDir| known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id);
     let dirs = claimed.iter().map(|claimed| (DirId(0), dir_spec(claimed))).collect();
-    let mut registration = NodeRegistration { node, spec, dirs, unregistered_dirs: None };
+    let mut registration = NodeRegistration { node, spec: node_spec(config), dirs, unregistered_dirs: None };
     let all_are_new = !claimed.is_empty() && claimed.iter().all(|claimed| id(claimed).is_none());
     let answer =
         if all_are_new { registration.register_with_retry(meta).await } else { registration.register(meta).await };
@@ -182,7 +183,7 @@ pub(crate) async fn open_storage_dirs(
         let path = claimed.path.clone();
         let opened = assigned.map_err(|why| why.to_string()).and_then(|is_marker_removed| {
             let failed_fsync = failed_fsync(claimed.identity.key) || !is_marker_removed;
-            open_dir(config, claimed, id, failed_fsync, open_disk).map_err(|why| why.to_string())
+            open_dir(config, claimed, id, failed_fsync, keys, open_disk).map_err(|why| why.to_string())
         });
         match opened {
             Ok(dir) => dirs.push(dir),
@@ -247,12 +248,14 @@ fn open_dir(
     claimed: ClaimedDir,
     id: DirId,
     failed_fsync: bool,
+    keys: &KeyRing,
     open_disk: &OpenDisk<'_>,
 ) -> Result<Directory, OpenError> {
     let disk = open_disk(&claimed.path, claimed.lock);
     let options = EngineConfig {
         failed_fsync,
         full_percent: config.storage.full_percent,
+        keys: keys_of_dir(&config.storage, keys, &claimed.path),
         ..EngineConfig::new(id, rand::random()).scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
     };
     let limits = DirLimits::new(config.storage.warn_percent.min(config.storage.full_percent));

@@ -4,6 +4,9 @@
 //! |---|---|
 //! | `LOCK` | locked (flock) by the running daemon, whose process it names |
 //! | `node.toml` | format, cluster, node, and its stage |
+//! | `tls.toml`, `authority.pem` | the cluster's certificate authority, with and without its key |
+//! | `admin.token` | the first token, unless it was shown on a terminal |
+//! | `upgrade.ms` | a command version, and for how long all nodes have been ready for it |
 //! | `meta/` | Raft log and state |
 //! | `meta.incarnation-N/` | the metadata of an earlier incarnation; never read |
 //! | `meta.of-NODE/` | what was left of the metadata when the node rejoined under a new id; never read |

@@ -142,7 +142,11 @@ async fn living_member(marker: &NodeMarker) -> Option<&String> {
     let cluster_at = async |addr: &String| {
         let client = Client::connect(std::slice::from_ref(addr), PROBE_TIMEOUT).await.ok()?;
         let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
-        call(PROBE_TIMEOUT, client.admin().status(request)).await.ok()?.cluster_id.parse().ok()
+        match call(PROBE_TIMEOUT, client.admin().status(request)).await {
+            // it does not say which cluster it is, so it may be this one
+            Err(failure) if failure.code == ErrorCode::Unauthenticated => Some(marker.cluster),
+            status => status.ok()?.cluster_id.parse().ok(),
+        }
     };
     let clusters = join_all(marker.members.iter().map(cluster_at)).await;
     marker.members.iter().zip(clusters).find(|(_, cluster)| *cluster == Some(marker.cluster)).map(|(addr, _)| addr)

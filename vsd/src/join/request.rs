@@ -8,6 +8,7 @@
 
 use std::{net::IpAddr, time::Duration};
 
+use vs_client::cli::read_token;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
@@ -18,10 +19,12 @@ use vsd_core::meta::table::NodeSpec;
 use super::data_dir::{DataDir, NodeStage};
 use crate::{
     config::Config,
+    meta::admission::{JOIN_HINT, token_needed},
     raft::{
         offline::read_incarnation,
         peers::{PeerError, call_addr},
     },
+    tls::node::NodeTls,
 };
 
 /// How long a member may take to answer, and the wait before the next round.
@@ -159,7 +162,19 @@ async fn send_join_requests(
     }
     let identity = &data.identity;
     let is_new = identity.stage == NodeStage::Joining;
+    let tls = NodeTls::load(config, identity.node)?;
+    // a member starts also when the token is gone that it joined with
+    let is_returning = !is_new && !without_log;
+    let file = Some(&*config.node.token_file).filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
+    let token =
+        file.map(read_token).filter(|token| token.is_ok() || !is_returning || tls.authority().is_none()).transpose()?;
+    if config.node.needs_tls() && token.is_none() && tls.authority().is_none() && !members.is_empty() {
+        return Err(
+            Failure { code: ErrorCode::Config, ..token_needed() }.because("or with `--insecure`, if it has no TLS")
+        );
+    }
     let request = v1::JoinRequest {
+        secret: token.map(|token| token.secret.0.to_vec()).unwrap_or_default(),
         key: identity.join_key.map(|key| key.to_string()).unwrap_or_default(),
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
@@ -171,9 +186,15 @@ async fn send_join_requests(
         incarnation: identity.incarnation,
     };
     for member in members {
-        let asked = call_addr(member, source_ip(config), JOIN_TIMEOUT, request.clone(), |mut to, request| async move {
-            to.join(request).await
-        });
+        let credentials = token.map(|token| tls.credentials(token.authority));
+        let asked = call_addr(
+            member,
+            source_ip(config),
+            credentials,
+            JOIN_TIMEOUT,
+            request.clone(),
+            |mut to, request| async move { to.join(request).await },
+        );
         match asked.await {
             Ok(answer) if answer.incarnation < identity.incarnation => {
                 tracing::warn!(
@@ -182,8 +203,17 @@ async fn send_join_requests(
                 );
             }
             Ok(answer) => {
+                if !answer.tls.is_empty() {
+                    tls.import(&answer.tls, NodeId(answer.node))?;
+                }
                 let seeds = answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
                 return Ok(Some((answer, seeds)));
+            }
+            Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Untrusted && is_returning => {
+                tracing::warn!(member, %failure, "the member is not trusted; {JOIN_HINT}")
+            }
+            Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Untrusted => {
+                return Err(failure.hint(JOIN_HINT));
             }
             Err(PeerError::Refused(failure)) if !failure.code.is_retryable() => return Err(failure),
             Err(why) => tracing::debug!(member, %why, "the member did not admit this node"),

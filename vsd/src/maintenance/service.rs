@@ -13,8 +13,9 @@ use vsd_core::maintenance::{
 };
 
 use super::worker::MaintenanceWorker;
+use crate::metrics::Metrics;
 use crate::{
-    storage::{directory::Directory, metrics::PrometheusText},
+    storage::directory::Directory,
     system::{as_millis, wall_ms},
 };
 
@@ -105,27 +106,25 @@ impl MaintenanceService {
     }
 
     /// All metrics, each with its help and type before its values.
-    pub(crate) fn metrics(&self) -> String {
-        let mut text = PrometheusText::default();
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
         let counts: Vec<_> = self.workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
         for (name, help, of) in COUNTERS {
             let values = || counts.iter().map(|(dir, counts)| (*dir, of(counts)));
-            text.total(name, "counter", help, values().map(|(_, value)| value).sum());
-            text.per_dir(name, "counter", help, values());
+            to.total(name, help, values().map(|(_, value)| value).sum());
+            to.per_dir(name, help, values());
         }
         let running = |state| u64::from(state == RunState::Running);
         let scrubs: Vec<_> = self.workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
         let states = scrubs.iter().map(|(dir, status)| (*dir, running(status.state)));
-        text.per_dir("scrubbing", "gauge", "1 while chunks are being checked.", states);
+        to.per_dir("scrubbing", "1 while chunks are being checked.", states);
         let ended = |last: &ScrubReport| last.ended_at_ms / 1_000;
         let complete = |(dir, status): &(_, ScrubStatus)| {
             Some((*dir, status.last.as_ref().filter(|last| last.is_complete).map(ended)?))
         };
         let help = "When every chunk had been checked last, in seconds since 1970.";
-        text.per_dir("scrub_ended_timestamp_seconds", "gauge", help, scrubs.iter().filter_map(complete));
+        to.per_dir("scrub_ended_timestamp_seconds", help, scrubs.iter().filter_map(complete));
         let compacting = self.workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
-        text.per_dir("compacting", "gauge", "1 while superblocks are being compacted.", compacting);
-        text.0
+        to.per_dir("compacting", "1 while superblocks are being compacted.", compacting);
     }
 }
 

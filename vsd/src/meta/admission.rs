@@ -1,28 +1,38 @@
 //! A member's half of joining: registers new nodes, and takes back nodes that were members.
 
-use std::time::Duration;
+use std::{net::IpAddr, time::Duration};
 
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
+use vsd_core::access::caller::check_token;
 use vsd_core::meta::{
-    Command,
-    table::{NodeRecord, NodeSpec, Reason, Response},
+    AccessCommand, Command,
+    table::{AuditFacts, Grant, NodeRecord, NodeSpec, Reason, Response},
 };
 
 use super::meta_node::MetaNode;
 use crate::raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError};
+use crate::{system::wall_ms, tls::node::Transport};
 
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
+pub(crate) const JOIN_HINT: &str = "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
+
+pub(crate) fn token_needed() -> Failure {
+    Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token").hint(JOIN_HINT)
+}
+
 impl MetaNode {
     /// Registers a new node, or takes back one that was a member.
-    pub(crate) async fn admit(&self, join: v1::JoinRequest) -> Result<v1::JoinResponse, Failure> {
+    pub(crate) async fn admit(&self, join: v1::JoinRequest, transport: Transport) -> Result<v1::JoinResponse, Failure> {
+        let has_token = self.authorize(&join, transport).await?;
         let me = self.peers.me();
         let node = if join.cluster_id.is_empty() {
             self.register(Command::NodeJoin { key: key_of(&join)?, spec: spec_of(&join)? }).await?
@@ -46,7 +56,59 @@ impl MetaNode {
             incarnation: me.incarnation,
             node: node.0,
             members: nodes.into_iter().map(member).collect(),
+            tls: if has_token { self.tls.export() } else { String::new() },
         })
+    }
+
+    pub(crate) fn is_removed(&self, node: NodeId) -> bool {
+        self.state.read().view().node(node).is_ok_and(|node| node.is_some_and(|node| node.removed))
+    }
+
+    /// A member needs its certificate, any other node a token. Returns whether a token was used.
+    async fn authorize(&self, join: &v1::JoinRequest, transport: Transport) -> Result<bool, Failure> {
+        let is_new = join.cluster_id.is_empty();
+        if transport == Transport::Plain {
+            // once the others are on their way to TLS, a node without a log could not follow them
+            let may_join = self.tls.is_open() && (self.tls.authority().is_none() || !is_new && !join.without_log);
+            return if may_join { Ok(false) } else { Err(token_needed()) };
+        }
+        self.read_barrier.wait().await?;
+        let node = NodeId(join.node);
+        let known = self.state.read().view().node(node).map_err(MetaError::from)?;
+        if !is_new && transport == Transport::Tls(Some(node)) && known.is_some_and(|known| !known.removed) {
+            return Ok(false);
+        }
+        if join.secret.is_empty() {
+            return Err(if self.is_removed(node) {
+                token_needed().because(format!("{node} was removed"))
+            } else {
+                token_needed()
+            });
+        }
+        let hash = Hash::of(&join.secret);
+        let token = self.state.read().view().token(hash).map_err(MetaError::from)?;
+        let token = check_token(token, "token", wall_ms()).map_err(|failure| failure.hint(JOIN_HINT))?;
+        if !matches!(token.grant, Grant::Join { .. }) {
+            return Err(token_needed().because("this token is one of an account"));
+        }
+        self.proposals
+            .propose(CommandOrigin::Node, AccessCommand::TokenUse { hash, key: key_of(join)? }.into())
+            .await?
+            .into_result()?;
+        Ok(true)
+    }
+
+    /// Leaves out a member that only tells its address, and an attempt that will be repeated.
+    pub(crate) fn audit_join(&self, join: &v1::JoinRequest, from: IpAddr, answer: &Result<v1::JoinResponse, Failure>) {
+        let (who, outcome) = match answer {
+            Ok(answer) if !answer.tls.is_empty() || answer.node != join.node => (NodeId(answer.node).to_string(), "ok"),
+            Err(failure) if !failure.code.is_retryable() => (String::new(), failure.code.name()),
+            _ => return,
+        };
+        let token = if join.secret.is_empty() { String::new() } else { Hash::of(&join.secret).short() };
+        let (from, action, subject, outcome) =
+            (from.to_string(), "Peer/Join".to_owned(), join.addr.clone(), outcome.to_owned());
+        self.audit.record(AuditFacts { who, token, from, action, subject, outcome, is_refusal: answer.is_err() });
     }
 
     async fn register(&self, command: Command) -> Result<NodeId, Failure> {

@@ -1,7 +1,6 @@
 //! [`Meta`]: what the rest of the daemon does with the metadata.
 
 use std::{
-    fmt::Write,
     ops::Deref,
     sync::{Arc, Mutex, PoisonError},
 };
@@ -13,12 +12,14 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use vs_core::{
+    error::Failure,
     id::NodeId,
     layout::{Layout, LayoutNode},
     placement::FullNodes,
 };
 use vs_wire::v1;
 use vsd_core::{
+    access::audit::subject_of,
     catalog::Catalog,
     cluster::{self, FullNodeReport},
     layout::next_layout,
@@ -37,10 +38,13 @@ use super::{
     peer_service::PeerAcceptor,
 };
 use crate::{
+    caller::audit,
+    metrics::Metrics,
     raft::{
         database::OpenError, generation::StateRead, leadership::CurrentLeader, propose::CommandOrigin, types::MetaError,
     },
     system::as_millis,
+    tls::node::NodeTls,
 };
 
 /// Threads of Raft.
@@ -130,8 +134,21 @@ impl Meta {
     /// # Errors
     /// When there is no answer.
     pub(crate) async fn propose_for(&self, origin: CommandOrigin, command: Command) -> Result<Response, MetaError> {
+        subject_of(&command).into_iter().for_each(audit);
         let proposed: BoxFuture<'_, _> = Box::pin(self.inner.proposals.propose(origin, command));
         proposed.await
+    }
+
+    /// Applies a command, or with `dry_run` only checks it. Returns this node's state once it has the change.
+    pub(crate) async fn change(
+        &self,
+        origin: CommandOrigin,
+        command: impl Into<Command>,
+        dry_run: bool,
+    ) -> Result<StateRead, Failure> {
+        let command = command.into();
+        if dry_run { self.dry_run(command).await } else { self.propose_for(origin, command).await }?.into_result()?;
+        Ok(self.read().await?)
     }
 
     /// The state, with everything that was acknowledged before this call.
@@ -189,6 +206,10 @@ impl Meta {
     /// The index of the last entry applied, now and whenever it changes.
     pub(crate) fn watch_applied(&self) -> watch::Receiver<u64> {
         self.inner.state.watch_applied()
+    }
+
+    pub(crate) fn tls(&self) -> &NodeTls {
+        &self.inner.tls
     }
 
     pub(crate) fn node(&self) -> NodeId {
@@ -325,46 +346,31 @@ impl Meta {
 }
 
 impl Meta {
-    /// The metrics of Raft in Prometheus' text format.
-    pub(crate) fn metrics(&self) -> String {
+    /// The metrics of Raft.
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
         let leadership = &self.inner.leadership;
         let metrics = leadership.metrics();
         let applied = *self.inner.state.watch_applied().borrow();
         let figures = [
             (
                 "raft_leader",
-                "gauge",
                 "1 while this node leads.",
                 u64::from(leadership.current_leader() == CurrentLeader::ThisNode),
             ),
             (
                 "raft_has_leader",
-                "gauge",
                 "1 while this node hears a leader.",
                 u64::from(leadership.current_leader() != CurrentLeader::Unknown),
             ),
-            ("raft_term", "gauge", "Current term.", metrics.current_term),
-            (
-                "raft_elections_total",
-                "counter",
-                "Leaders that this node saw elected.",
-                leadership.election_stats().count,
-            ),
-            ("raft_last_index", "gauge", "Index of the last entry of the log.", metrics.last_log_index.unwrap_or(0)),
-            (
-                "raft_committed_index",
-                "gauge",
-                "Up to where the log is known to be committed.",
-                leadership.committed_index(),
-            ),
-            ("raft_applied_index", "gauge", "Up to where the log is applied.", applied),
-            ("raft_log_bytes_total", "counter", "Bytes of entries written.", self.inner.log.written_bytes()),
+            ("raft_term", "Current term.", metrics.current_term),
+            ("raft_elections_total", "Leaders that this node saw elected.", leadership.election_stats().count),
+            ("raft_last_index", "Index of the last entry of the log.", metrics.last_log_index.unwrap_or(0)),
+            ("raft_committed_index", "Up to where the log is known to be committed.", leadership.committed_index()),
+            ("raft_applied_index", "Up to where the log is applied.", applied),
+            ("raft_log_bytes_total", "Bytes of entries written.", self.inner.log.written_bytes()),
         ];
-        let mut text = String::new();
-        for (name, kind, help, value) in figures {
-            // writing to memory does not fail
-            let _ = writeln!(text, "# HELP vsd_{name} {help}\n# TYPE vsd_{name} {kind}\nvsd_{name} {value}");
+        for (name, help, value) in figures {
+            to.total(name, help, value);
         }
-        text
     }
 }

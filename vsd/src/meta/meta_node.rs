@@ -23,6 +23,7 @@ use vsd_core::{
 };
 
 use super::{
+    audit::AuditLog,
     cluster_view::ClusterMonitor,
     leader_tasks::{Housekeeping, LeaderTasks},
 };
@@ -39,6 +40,7 @@ use crate::raft::{
     state::StateStore,
     types::{MetaError, Raft},
 };
+use crate::tls::node::NodeTls;
 
 /// How long a cluster of one may take to elect itself.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
@@ -70,6 +72,7 @@ pub(crate) struct MetaOptions {
     pub(crate) seeds: Vec<(NodeId, String)>,
     /// Entries after which a snapshot is made. A quarter as many are kept in the log behind it.
     pub(crate) snapshot_entries: u64,
+    pub(crate) tls: Arc<NodeTls>,
 }
 
 /// What is expected in the folder.
@@ -100,6 +103,8 @@ pub(crate) struct MetaNode {
     pub(crate) layouts: LayoutCache,
     pub(crate) full_nodes: watch::Sender<FullNodeReport>,
     pub(crate) stop: CancellationToken,
+    pub(crate) audit: Arc<AuditLog>,
+    pub(crate) tls: Arc<NodeTls>,
 }
 
 /// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
@@ -149,6 +154,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         layouts,
         full_nodes: watch::channel(FullNodeReport::default()).0,
         stop,
+        tls: options.tls.clone(),
+        audit: Arc::default(),
     });
     inner.load_peer_addrs();
     let run = |task| drop(tokio::spawn(inner.stop.clone().run_until_cancelled_owned(task)));
@@ -157,6 +164,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     inner.load_peer_addrs();
     run(Box::pin(inner.housekeeping().run()));
     run(Box::pin(inner.leader_tasks().run()));
+    run(Box::pin(inner.audit.clone().run(node, inner.proposals.clone(), inner.state.clone())));
     run(Box::pin(inner.monitor.clone().run()));
     Ok(inner)
 }

@@ -10,6 +10,7 @@
 //! - The only time that reaches the state is what the proposer wrote into the entry.
 
 pub(crate) mod admission;
+pub(crate) mod audit;
 pub(crate) mod cluster_view;
 pub(crate) mod digests;
 pub(crate) mod handle;
@@ -22,7 +23,7 @@ pub(crate) mod tests;
 // What the folders above need of Raft.
 pub(crate) use crate::raft::{
     generation::StateRead,
-    peers::{PREFACE, PeerError},
+    peers::{PREFACE, PeerError, TLS_PREFACE},
     propose::CommandOrigin,
     types::MetaError,
 };

@@ -1,6 +1,6 @@
 //! Answers other nodes (`peer.proto`), on the threads of Raft.
 
-use std::{sync::Arc, time::Duration};
+use std::{io, net::IpAddr, sync::Arc, time::Duration};
 
 use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
@@ -8,8 +8,9 @@ use hyper_util::{
 };
 use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest, VoteRequest, VoteResponse};
 use serde::Serialize;
-use tokio::{net::TcpStream, runtime::Handle};
+use tokio::{io::AsyncReadExt, net::TcpStream, runtime::Handle, time::timeout};
 use tonic::{Request, Response, Status};
+use vs_client::connect::connection::NodeStream;
 use vs_core::{
     codec,
     error::{ErrorCode, Failure},
@@ -21,18 +22,22 @@ use vs_wire::{
 };
 use vsd_core::meta::table::LeaderTerm;
 
-use super::meta_node::MetaNode;
+use super::{admission::token_needed, meta_node::MetaNode};
 use crate::raft::{
     leadership::CurrentLeader,
     network::SnapshotPiece,
-    peers::PREFACE,
+    peers::TLS_PREFACE,
     propose::{ForwardedCommand, ProposeReply},
     quorum::raft_state_name,
     types::{MetaError, RaftId, TypeConfig},
 };
+use crate::tls::node::Transport;
 
 /// Calls under way on one connection: every proposal of a node is one.
 const STREAMS_MAX: u32 = 2_048;
+const JOIN_BYTES_MAX: usize = 16 << 10;
+/// How long a connection may last that is not known to be of a node.
+const STRANGER_TIMEOUT: Duration = Duration::from_secs(15);
 const WINDOW_BYTES: u32 = 4 << 20;
 /// A connection without an answer for this long is closed.
 const KEEPALIVE: Duration = Duration::from_secs(5);
@@ -57,18 +62,20 @@ impl PeerAcceptor {
 
     /// Serves a connection whose next bytes are the preface, until it ends.
     pub(crate) fn serve(&self, stream: TcpStream, slot: impl Send + 'static) {
-        let service = peer_server::PeerServer::new(PeerService(self.inner.clone()))
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-            .max_encoding_message_size(MESSAGE_BYTES_MAX);
+        let node = self.inner.clone();
         let stop = self.inner.stop.clone();
-        let Ok(stream) = stream.into_std() else { return };
+        let (Ok(from), Ok(stream)) = (stream.peer_addr(), stream.into_std()) else { return };
         self.threads.spawn(stop.run_until_cancelled_owned(async move {
-            let Ok(mut stream) = TcpStream::from_std(stream) else { return };
             let _slot = slot;
-            let mut preface = [0; PREFACE.len()];
-            if tokio::io::AsyncReadExt::read_exact(&mut stream, &mut preface).await.is_err() {
+            let Ok(Ok((stream, transport))) = timeout(STRANGER_TIMEOUT, Box::pin(accept(&node, stream))).await else {
                 return;
-            }
+            };
+            let service = PeerService(node, transport, from.ip());
+            // it can only ask to join
+            let is_stranger = service.certified().is_err();
+            let service = peer_server::PeerServer::new(service)
+                .max_decoding_message_size(if is_stranger { JOIN_BYTES_MAX } else { MESSAGE_BYTES_MAX })
+                .max_encoding_message_size(MESSAGE_BYTES_MAX);
             let mut builder = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
             builder
                 .timer(TokioTimer::new())
@@ -76,18 +83,32 @@ impl PeerAcceptor {
                 .keep_alive_timeout(KEEPALIVE)
                 .initial_stream_window_size(WINDOW_BYTES)
                 .initial_connection_window_size(WINDOW_BYTES)
-                .max_concurrent_streams(STREAMS_MAX)
+                .max_concurrent_streams(if is_stranger { 1 } else { STREAMS_MAX })
                 // among nodes, cancelled calls are no attack
                 .max_pending_accept_reset_streams(Some(STREAMS_MAX as usize));
-            let served = builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service)).await;
-            if let Err(error) = served {
+            let served = builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
+            if let Ok(Err(error)) = timeout(if is_stranger { STRANGER_TIMEOUT } else { Duration::MAX }, served).await {
                 tracing::debug!(%error, "a connection of another node ended");
             }
         }));
     }
 }
 
-struct PeerService(Arc<MetaNode>);
+async fn accept(node: &MetaNode, stream: std::net::TcpStream) -> io::Result<(NodeStream, Transport)> {
+    let (mut stream, mut preface) = (TcpStream::from_std(stream)?, [0; TLS_PREFACE.len()]);
+    stream.read_exact(&mut preface).await?;
+    if preface != *TLS_PREFACE {
+        return Ok((Box::new(stream), Transport::Plain));
+    }
+    // without an authority the answer is plain, which tells the caller why
+    if node.tls.authority().is_some() {
+        node.tls.accept(stream).await
+    } else {
+        Ok((Box::new(stream), Transport::Plain))
+    }
+}
+
+struct PeerService(Arc<MetaNode>, Transport, IpAddr);
 
 fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v1::Kept> {
     Response::new(v1::Kept { kept: codec::encode(answer).into(), ..v1::Kept::default() })
@@ -103,8 +124,27 @@ fn decode_message<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Sta
 impl PeerService {
     /// The message and its sender, if it is meant for this node.
     fn verify_caller<T>(&self, request: Request<T>) -> Result<(T, NodeId), Status> {
-        let from = self.0.peers.verify_caller(request.metadata())?;
+        let certified = self.certified()?;
+        // a voter takes part in the change of the voters that ends its vote
+        let is_voter =
+            |node: NodeId| self.0.leadership.metrics().membership_config.voter_ids().any(|voter| voter == node.0);
+        if let Some(node) = certified.filter(|node| self.0.is_removed(*node) && !is_voter(*node)) {
+            return Err(status(MetaError::Removed {
+                node,
+                member: self.0.peers.addr(self.0.node).unwrap_or_default(),
+            }));
+        }
+        let from = self.0.peers.verify_caller(request.metadata(), certified)?;
         Ok((request.into_inner(), from))
+    }
+
+    /// The node that the connection's certificate names; none where that is not required.
+    fn certified(&self) -> Result<Option<NodeId>, Status> {
+        match self.1 {
+            Transport::Tls(Some(node)) => Ok(Some(node)),
+            Transport::Plain if self.0.tls.is_open() => Ok(None),
+            _ => Err(status_from_failure(&token_needed())),
+        }
     }
 }
 
@@ -155,9 +195,9 @@ impl peer_server::Peer for PeerService {
     }
 
     async fn poll(&self, request: Request<v1::PollRequest>) -> Result<Response<v1::PollResponse>, Status> {
-        let (poll, from) = self.verify_caller(request)?;
-        let caller_removed =
-            self.0.state.read().view().node(from).is_ok_and(|node| node.is_some_and(|node| node.removed));
+        // also for a removed node, which learns here that it is
+        let from = self.0.peers.verify_caller(request.metadata(), self.certified()?)?;
+        let (poll, caller_removed) = (request.into_inner(), self.0.is_removed(from));
         let last = LeaderTerm::new(poll.last_term, NodeId(poll.last_leader));
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
         let metrics = self.0.leadership.metrics();
@@ -221,6 +261,8 @@ impl peer_server::Peer for PeerService {
     }
 
     async fn join(&self, request: Request<v1::JoinRequest>) -> Result<Response<v1::JoinResponse>, Status> {
-        self.0.admit(request.into_inner()).await.map(Response::new).map_err(|failure| status_from_failure(&failure))
+        let answer = self.0.admit(request.get_ref().clone(), self.1).await;
+        self.0.audit_join(request.get_ref(), self.2, &answer);
+        answer.map(Response::new).map_err(|failure| status_from_failure(&failure))
     }
 }

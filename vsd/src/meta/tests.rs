@@ -44,6 +44,7 @@ fn options(dir: &Path) -> MetaOptions {
         mode: OpenMode::Bootstrap(Box::new(bootstrap)),
         seeds: Vec::new(),
         snapshot_entries: 40,
+        tls: Default::default(),
     }
 }
 
@@ -108,6 +109,7 @@ pub(crate) fn upload_id(n: u64) -> UploadId {
 /// A command that creates upload `n`.
 pub(crate) fn upload_begin(n: u64) -> Command {
     Command::UploadBegin(Box::new(UploadBegin {
+        access: Default::default(),
         upload: upload_id(n),
         video: VideoId(Uuid::from_u64_pair(2, n)),
         node: NodeId(1),

@@ -33,7 +33,7 @@ const DAY_MS: u64 = 86_400_000;
 /// How often a caller who waits for a leader checks.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// Election timeouts: some heartbeats and a slow sync.
-const TIMING: ElectionTimeout = ElectionTimeout { min_ms: 400, max_ms: 800 };
+pub(crate) const TIMING: ElectionTimeout = ElectionTimeout { min_ms: 400, max_ms: 800 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CurrentLeader {

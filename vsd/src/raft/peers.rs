@@ -17,14 +17,20 @@ use std::{
 
 use futures::{StreamExt, stream::FuturesUnordered};
 use hyper_util::rt::TokioIo;
-use tokio::{io::AsyncWriteExt, net::TcpSocket, runtime::Handle};
+use tokio::{
+    net::{TcpSocket, TcpStream},
+    runtime::Handle,
+};
 use tonic::{
     Request, Response, Status,
     metadata::{MetadataMap, MetadataValue},
     transport::{Channel, Endpoint, Uri},
 };
 use vs_client::cli::complete_hint;
-use vs_client::connect::connection::{self, NodeStream};
+use vs_client::connect::{
+    connection::{self, open_stream},
+    tls::{Credentials, distrust_in},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
@@ -37,6 +43,8 @@ use crate::system::as_millis;
 
 /// What a connection between nodes begins with.
 pub(crate) const PREFACE: &[u8; 8] = b"VSPEER1\n";
+/// The same if TLS follows.
+pub(crate) const TLS_PREFACE: &[u8; 8] = b"VSPEER2\n";
 
 const CLUSTER: &str = "vs-cluster";
 const INCARNATION: &str = "vs-incarnation";
@@ -81,6 +89,7 @@ pub(crate) enum PeerError {
 #[derive(Clone)]
 struct Link {
     addr: String,
+    is_encrypted: bool,
     control: Channel,
     bulk: Channel,
 }
@@ -236,15 +245,17 @@ impl Peers {
 
     fn link(&self, node: NodeId) -> Result<Link, PeerError> {
         let addr = self.addr(node).ok_or(PeerError::NoAddress)?;
+        let is_encrypted = Credentials::current().is_some();
         let mut links = lock(&self.0.links);
         if let Some(link) = links.get(&node)
             && link.addr == addr
+            && link.is_encrypted == is_encrypted
         {
             return Ok(link.clone());
         }
-        let control = channel(&addr, self.0.from, &self.0.threads)?;
-        let bulk = channel(&addr, self.0.from, &self.0.threads)?;
-        let link = Link { addr, control, bulk };
+        let control = channel(&addr, self.0.from, None, &self.0.threads)?;
+        let bulk = channel(&addr, self.0.from, None, &self.0.threads)?;
+        let link = Link { addr, is_encrypted, control, bulk };
         links.insert(node, link.clone());
         Ok(link)
     }
@@ -315,7 +326,8 @@ impl Peers {
     }
 
     /// Refuses a call that is not meant for this node; returns the sender of one that is.
-    pub(crate) fn verify_caller(&self, metadata: &MetadataMap) -> Result<NodeId, Status> {
+    /// `certified` is the node that the certificate of the connection names.
+    pub(crate) fn verify_caller(&self, metadata: &MetadataMap, certified: Option<NodeId>) -> Result<NodeId, Status> {
         let me = self.0.identity;
         let from = check(metadata, me).map_err(|failure| {
             let mut status = status_from_failure(&failure);
@@ -323,6 +335,12 @@ impl Peers {
             status.metadata_mut().insert(INCARNATION, MetadataValue::from(me.incarnation));
             status
         })?;
+        if certified.is_some_and(|node| node != from) {
+            return Err(status_from_failure(&Failure::new(
+                ErrorCode::Denied,
+                format!("the certificate is not that of {from}"),
+            )));
+        }
         // its address may have changed since the state was written
         self.set_addr(from, text(metadata, ADDR));
         Ok(from)
@@ -333,6 +351,7 @@ impl Peers {
 pub(crate) async fn call_addr<Q, A, F>(
     addr: &str,
     from: Option<IpAddr>,
+    tls: Option<Credentials>,
     within: Duration,
     message: Q,
     ask: impl FnOnce(PeerClient<Channel>, Request<Q>) -> F,
@@ -340,7 +359,7 @@ pub(crate) async fn call_addr<Q, A, F>(
 where
     F: Future<Output = Result<Response<A>, Status>>,
 {
-    let channel = channel(addr, from, &Handle::current())?;
+    let channel = channel(addr, from, tls.map(Arc::new), &Handle::current())?;
     match tokio::time::timeout(within, ask(client(channel), Request::new(message))).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(to_peer_error(&status)),
@@ -356,6 +375,9 @@ fn client(channel: Channel) -> PeerClient<Channel> {
 fn to_peer_error(status: &Status) -> PeerError {
     if status.metadata().contains_key(vs_wire::FAILURE_TRAILER) {
         return PeerError::Refused(failure_from_status(status));
+    }
+    if let Some(failure) = distrust_in(status) {
+        return PeerError::Refused(failure);
     }
     let mut innermost: &dyn std::error::Error = status;
     let mut sent = true;
@@ -374,7 +396,13 @@ fn to_peer_error(status: &Status) -> PeerError {
 struct NoConnection(#[source] io::Error);
 
 /// A connection that is opened at its first use, and again whenever it breaks.
-fn channel(addr: &str, from: Option<IpAddr>, threads: &Handle) -> Result<Channel, PeerError> {
+/// `tls` replaces the credentials of the process.
+fn channel(
+    addr: &str,
+    from: Option<IpAddr>,
+    tls: Option<Arc<Credentials>>,
+    threads: &Handle,
+) -> Result<Channel, PeerError> {
     let endpoint = Endpoint::from_shared(format!("http://{addr}"))
         .map_err(|_| PeerError::NotSent(format!("`{addr}` is not a HOST:PORT")))?
         .initial_stream_window_size(WINDOW_BYTES)
@@ -384,9 +412,11 @@ fn channel(addr: &str, from: Option<IpAddr>, threads: &Handle) -> Result<Channel
         .keep_alive_while_idle(true);
     let target = addr.to_owned();
     let connector = tower::service_fn(move |_: Uri| {
-        let target = target.clone();
+        let (target, tls) = (target.clone(), tls.clone().or_else(Credentials::current));
         async move {
-            let connected = tokio::time::timeout(CONNECT_TIMEOUT, connect(&target, from)).await;
+            let preface = if tls.is_some() { TLS_PREFACE } else { PREFACE };
+            let connecting = async { open_stream(connect(&target, from).await?, preface, tls.as_deref()).await };
+            let connected = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await;
             let connected = connected.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
             connected.map(TokioIo::new).map_err(NoConnection)
         }
@@ -398,7 +428,7 @@ fn channel(addr: &str, from: Option<IpAddr>, threads: &Handle) -> Result<Channel
 /// Head start of each address of a name over the next one.
 const ADDRESS_STAGGER: Duration = Duration::from_millis(50);
 
-async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<NodeStream> {
+async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<TcpStream> {
     let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
     let attempt = |(nth, addr)| async move {
         // an address that never answers must not hold up the next one
@@ -417,7 +447,7 @@ async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<NodeStream> {
     Err(last)
 }
 
-async fn connect_to(addr: SocketAddr, from: Option<IpAddr>) -> io::Result<NodeStream> {
+async fn connect_to(addr: SocketAddr, from: Option<IpAddr>) -> io::Result<TcpStream> {
     let socket = if addr.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
     if let Some(from) = from.filter(|from| from.is_ipv4() == addr.is_ipv4()) {
         socket.bind(SocketAddr::new(from, 0))?;
@@ -425,8 +455,7 @@ async fn connect_to(addr: SocketAddr, from: Option<IpAddr>) -> io::Result<NodeSt
     connection::wait_until_reachable(addr).await;
     let stream = socket.connect(addr).await?;
     stream.set_nodelay(true)?;
-    let mut stream = NodeStream::new(stream)?;
-    stream.write_all(PREFACE).await?;
+
     Ok(stream)
 }
 

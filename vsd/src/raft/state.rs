@@ -162,10 +162,13 @@ impl StateStore {
         }
     }
 
+    pub(crate) fn snapshot_file(&self) -> Option<File> {
+        Some(self.0.snapshots.current().ok()??.1)
+    }
+
     /// Bytes of the current snapshot; 0 when there is none.
     pub(crate) fn snapshot_bytes(&self) -> u64 {
-        let current = self.0.snapshots.current().ok().flatten();
-        current.and_then(|(_, file)| file.metadata().ok()).map_or(0, |meta| meta.len())
+        self.snapshot_file().and_then(|file| file.metadata().ok()).map_or(0, |meta| meta.len())
     }
 
     /// Makes everything applied so far durable.

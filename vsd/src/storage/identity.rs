@@ -19,6 +19,7 @@
 //! - Two processes, or two lines of the configuration, never use the same directory: the directory itself is locked
 //!   (flock), which works on a read-only mount too.
 
+use std::os::unix::fs::OpenOptionsExt;
 use std::{
     fs::{self, File},
     io::{self, ErrorKind, Write},
@@ -248,8 +249,18 @@ fn read<T: DeserializeOwned>(path: &Path, file: &'static str) -> Result<Option<T
 
 /// Replaces a file atomically and durably.
 pub(crate) fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result<()> {
+    write_with_mode(dir, file, text, 0o666)
+}
+
+/// The same for a file that only its owner may read.
+pub(crate) fn write_secret(dir: &Path, file: &str, text: &str) -> io::Result<()> {
+    remove_file_if_exists(dir, &format!("{file}.new"))?;
+    write_with_mode(dir, file, text, 0o600)
+}
+
+fn write_with_mode(dir: &Path, file: &str, text: &str, mode: u32) -> io::Result<()> {
     let new = dir.join(format!("{file}.new"));
-    let mut written = File::create(&new)?;
+    let mut written = File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
     written.write_all(text.as_bytes())?;
     written.sync_all()?;
     fs::rename(&new, dir.join(file))?;

@@ -14,6 +14,7 @@ mod file_system;
 pub(crate) mod gc_fence;
 pub(crate) mod http;
 pub(crate) mod identity;
+pub(crate) mod key_file;
 pub(crate) mod metrics;
 pub(crate) mod queue;
 pub(crate) mod reserve;

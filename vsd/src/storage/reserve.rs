@@ -20,6 +20,7 @@ use nix::{
 };
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
+use crate::metrics::Metrics;
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
@@ -88,13 +89,12 @@ impl MetaReserve {
         self.metadata_bytes.load(Relaxed)
     }
 
-    /// The metric of the reserve in Prometheus' text format.
-    pub(crate) fn metrics(&self) -> String {
-        let held_bytes = self.held_bytes.load(Relaxed);
-        format!(
-            "# HELP vsd_meta_reserve_bytes Disk kept for the metadata; 0 while it is in use or the disk is full.\n\
-             # TYPE vsd_meta_reserve_bytes gauge\nvsd_meta_reserve_bytes {held_bytes}\n"
-        )
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
+        to.total(
+            "meta_reserve_bytes",
+            "Disk kept for the metadata; 0 while it is in use or the disk is full.",
+            self.held_bytes(),
+        );
     }
 
     fn adjust(&self) {

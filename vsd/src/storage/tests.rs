@@ -26,7 +26,7 @@ use super::{
     disk::RealDisk,
     store::ChunkStore,
 };
-use crate::{api::listen::Probes, commands::serve::router};
+use crate::{commands::routers::node_router as router, metrics::Metrics, port::probes::Probes};
 
 fn config() -> EngineConfig {
     EngineConfig::new(DirId(1), [1; 32])
@@ -37,7 +37,11 @@ fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
     let scraped = Arc::clone(&store);
     let ready = Arc::new(|| Err(vec!["still joining".to_owned()]));
-    let probes = Probes { ready, metrics: Arc::new(move || scraped.metrics()) };
+    let probes = Probes {
+        problems: Arc::new(|| Box::pin(std::future::ready(Ok(Vec::new())))),
+        ready,
+        metrics: Arc::new(move || Box::pin(std::future::ready(Metrics::of(|to| scraped.metrics(to))))),
+    };
     (Arc::clone(&store), router(store, vs_core::id::NodeId(1), probes))
 }
 

@@ -10,21 +10,33 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::{
+    access::routes::Need,
     meta::{
         UploadBegin, View,
-        table::{AssetRecord, OnDuplicate, Redundancy, TrackOptions},
+        table::{
+            AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions, UploadRecord, VideoAccess,
+        },
     },
     upload::space,
 };
 
 use super::sessions::Uploader;
-use crate::{meta::cluster_view::disk_usage, rpc::internal_error};
+use crate::{
+    caller::this_request,
+    meta::cluster_view::disk_usage,
+    rpc::{find_account, internal_error},
+};
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
 
 pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> Result<UploadBegin, Failure> {
     let renditions = Rendition::parse_list(&request.renditions)?.iter().map(Rendition::to_string).collect();
+    let access = access_of(&uploader.meta().local().view(), &request)?;
+    let video = match request.video.as_str() {
+        "" => VideoId::from_random(rand::random()),
+        id => id.parse().map_err(|_| invalid(format!("`{id}` is not a video's id")))?,
+    };
     let on_duplicate = match request.on_duplicate() {
         v1::OnDuplicate::Skip => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
@@ -37,7 +49,8 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
     let offered_sha256 = (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
     Ok(UploadBegin {
         upload: upload_id(&request.upload)?,
-        video: VideoId::from_random(rand::random()),
+        video,
+        access,
         node: uploader.node(),
         file_name: base_name(&request.file_name),
         title,
@@ -52,6 +65,33 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
     })
 }
 
+/// Whose the upload is.
+pub(super) fn access_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<VideoAccess, Failure> {
+    let caller = &this_request().caller;
+    if !request.owner.is_empty() || !request.video.is_empty() {
+        caller.require(Need::Scope(Scope::Operate))?;
+    }
+    if request.private && view.security().map_err(internal_error)?.is_none() {
+        return Err(Rejection::from(Reason::NotSecured).into());
+    }
+    let named = (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
+    Ok(VideoAccess {
+        is_confined: named.is_some() || !caller.has(Scope::Operate),
+        owner: named.map(|account| account.id).or(caller.account()),
+        viewers: request.private.then(Default::default),
+    })
+}
+
+/// Stops an upload of unknown length when it has outgrown the quota of its owner.
+pub(super) fn check_quota(view: &View<'_>, upload: &UploadRecord, bytes: u64) -> Result<(), Failure> {
+    let Some(owner) = view.owner(&upload.access).map_err(internal_error)?.filter(|_| upload.size.is_none()) else {
+        return Ok(());
+    };
+    let used = owner.used_bytes();
+    let exceeded = owner.quota_bytes.filter(|quota| used.saturating_add(bytes) > *quota);
+    exceeded.map_or(Ok(()), |quota| Err(Rejection::from(Reason::OverQuota { used, quota }).into()))
+}
+
 /// Refuses a new upload if there is no room for it, here or in the cluster.
 pub(super) async fn check_can_begin(uploader: &Uploader, begin: &UploadBegin) -> Result<(), Failure> {
     let state = uploader.meta().read().await?;
@@ -62,7 +102,7 @@ pub(super) async fn check_can_begin(uploader: &Uploader, begin: &UploadBegin) ->
     let existing = begin.offered_sha256.map(|offered| view.asset_with_content(&offered, &begin.options)).transpose();
     let existing = existing.map_err(internal_error)?.flatten();
     // the client sends no bytes then
-    if existing.as_ref().is_some_and(AssetRecord::is_reusable) {
+    if !begin.access.is_confined && existing.as_ref().is_some_and(AssetRecord::is_reusable) {
         return Ok(());
     }
     let bytes = begin.size.unwrap_or(0);

@@ -35,18 +35,22 @@ use crate::config::MediaConfig;
 const FORMATS: &str =
     "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,aac,flac,wav,ac3,eac3,asf,mxf";
 /// The first arguments of both programs. They look a minute into a recording for sound that begins late.
-pub(crate) const COMMON_ARGS: [&str; 10] = [
-    "-v",
-    "error",
-    "-protocol_whitelist",
-    "file,pipe",
-    "-format_whitelist",
-    FORMATS,
-    "-analyzeduration",
-    "60M",
-    "-probesize",
-    "100M",
-];
+pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
+    let protocols = if input.starts_with("http:") { "file,pipe,http,tcp" } else { "file,pipe" };
+    [
+        "-v",
+        "error",
+        "-protocol_whitelist",
+        protocols,
+        "-format_whitelist",
+        FORMATS,
+        "-analyzeduration",
+        "60M",
+        "-probesize",
+        "100M",
+    ]
+}
+
 /// Bytes of a child's messages that are kept.
 const STDERR_BYTES_MAX: usize = 8 << 10;
 /// How long a child may take to end after SIGTERM.
@@ -116,7 +120,7 @@ impl ChildProcess {
     pub(crate) async fn finish(
         &mut self,
         program: &Path,
-        source: &Path,
+        source: &str,
         ffmpeg: Option<FfmpegVersion>,
     ) -> Result<bool, ProcessError> {
         let ended = match timeout(END_GRACE, self.child.wait()).await {
@@ -242,14 +246,14 @@ impl ReadDeadline {
 }
 
 /// The messages of ffmpeg or ffprobe as one line, without addresses, paths and repetitions.
-pub(crate) fn summarize_stderr(messages: &str, spool: &Path) -> String {
+pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
     if messages.contains("Format not on whitelist") {
         return "it is not a video or sound file in a supported container".to_owned();
     }
-    let path = spool.to_string_lossy();
+    let path = input.strip_prefix("file:").unwrap_or(input);
     let mut lines: Vec<String> = Vec::new();
     for line in messages.lines().map(str::trim).filter(|line| !line.is_empty()) {
-        let line = line.replace(&format!("file:{path}"), "the file").replace(path.as_ref(), "the file");
+        let line = line.replace(input, "the file").replace(path, "the file");
         let line = match line.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
             Some((source, text)) => format!("{}: {text}", source.split(" @ ").next().unwrap_or(source)),
             None => line,
@@ -265,16 +269,15 @@ pub(crate) fn summarize_stderr(messages: &str, spool: &Path) -> String {
 /// Longest answer of ffprobe.
 const ANSWER_BYTES_MAX: usize = 4 << 20;
 
-/// Probes the file at `path` and plans its tracks.
-pub(crate) async fn probe(media: &MediaConfig, path: &Path) -> Result<MediaPlan, ProcessError> {
-    let input = format!("file:{}", path.display());
-    let args = [&COMMON_ARGS[..], &["-print_format", "json", "-show_format", "-show_streams", &input]].concat();
-    plan_media(&output_of(media, &media.ffprobe, &args, path).await?)
+/// Probes the file at this URL and plans its tracks.
+pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
+    let args = [&common_args(input)[..], &["-print_format", "json", "-show_format", "-show_streams", input]].concat();
+    plan_media(&output_of(media, &media.ffprobe, &args, input).await?)
         .map_err(|why| ProcessError::Failed(why.to_string()))
 }
 
 pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion, Failure> {
-    match output_of(media, &media.ffmpeg, &["-version"], &media.ffmpeg).await {
+    match output_of(media, &media.ffmpeg, &["-version"], "-version").await {
         Ok(output) => Ok(FfmpegVersion::parse(&String::from_utf8_lossy(&output))),
         // a wrapper may not know the option
         Err(ProcessError::Failed(_)) => Ok(FfmpegVersion::parse("")),
@@ -283,7 +286,12 @@ pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion,
     }
 }
 
-async fn output_of(media: &MediaConfig, program: &Path, args: &[&str], source: &Path) -> Result<Vec<u8>, ProcessError> {
+pub(crate) async fn output_of(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    source: &str,
+) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
     let started = ChildProcess::start(media, program, &args, 0, Stdio::null());
     let mut child = started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
@@ -327,10 +335,7 @@ mod tests {
     fn a_reason_is_free_of_addresses_and_paths() {
         let messages = "[mov,mp4 @ 0x56194aca] moov atom not found\nfile:/s/x: Invalid data\n    Last message repeated 1 times\n\
                     [mov,mp4 @ 0x56194acae999] moov atom not found\n";
-        assert_eq!(
-            summarize_stderr(messages, Path::new("/s/x")),
-            "mov,mp4: moov atom not found; the file: Invalid data"
-        );
+        assert_eq!(summarize_stderr(messages, "file:/s/x"), "mov,mp4: moov atom not found; the file: Invalid data");
     }
 
     #[tokio::test]
@@ -356,7 +361,7 @@ mod tests {
         let args = ["-c".to_owned(), format!("echo secret > {}", target.display())];
         let mut child =
             ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args, 0, Stdio::null()).expect("started");
-        let ended = child.finish(Path::new("bash"), &target, None).await;
+        let ended = child.finish(Path::new("bash"), "x", None).await;
         assert!(matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))), "{ended:?}");
         assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);
     }

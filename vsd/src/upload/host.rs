@@ -1,9 +1,9 @@
 //! What [`vsd_core::upload::process`] needs of this node for one upload: spool file, ffmpeg, memory and progress reports.
 
-use std::{path::Path, process::Stdio, sync::Arc};
+use std::process::Stdio;
 
 use bytes::Bytes;
-use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -25,6 +25,7 @@ use super::{
     runner::Ffmpeg,
     sessions::{BUDGET_UNIT, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
+    spool_input::SpoolInput,
 };
 use crate::cluster::io::DaemonHost;
 
@@ -32,15 +33,19 @@ use crate::cluster::io::DaemonHost;
 pub(crate) struct DaemonUploadHost {
     uploader: Uploader,
     upload: UploadId,
-    /// Of the spooled video.
-    path: Arc<Path>,
+    input: OnceCell<SpoolInput>,
     stop: CancellationToken,
 }
 
 impl DaemonUploadHost {
     pub(crate) fn new(uploader: Uploader, upload: UploadId, stop: CancellationToken) -> Self {
-        let path = uploader.spool().path(upload).into();
-        Self { uploader, upload, path, stop }
+        Self { uploader, upload, input: OnceCell::new(), stop }
+    }
+
+    /// What ffmpeg reads the spooled video from.
+    async fn input(&self) -> Result<&str, Failure> {
+        let opened = self.input.get_or_try_init(|| SpoolInput::open(self.uploader.spool(), self.upload)).await;
+        Ok(&opened.map_err(|error| spool::spool_error(&error))?.url)
     }
 
     fn report(&self, change: impl FnOnce(&mut UploadProgress)) {
@@ -106,8 +111,8 @@ impl UploadHost for DaemonUploadHost {
     }
 
     async fn read_spool(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
-        let path = Arc::clone(&self.path);
-        blocking(move || spool::read(&path, at, bytes)).await
+        let (spool, upload) = (self.uploader.spool().clone(), self.upload);
+        blocking(move || spool.read(upload, at, bytes)).await
     }
 
     async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
@@ -130,13 +135,13 @@ impl UploadHost for DaemonUploadHost {
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        probe(&self.uploader.options().media, &self.path).await
+        probe(&self.uploader.options().media, self.input().await.map_err(ProcessError::NotRunnable)?).await
     }
 
     async fn start_process(&self, plan: &MediaPlan, tracks: &[TrackPlan]) -> Result<Ffmpeg, Failure> {
-        let (ffmpeg, input) = (&self.uploader.inner.ffmpeg, format!("file:{}", self.path.display()));
+        let (ffmpeg, input) = (&self.uploader.inner.ffmpeg, self.input().await?);
         let version = ffmpeg.version().await?;
-        ffmpeg.run(pass_args(&input, plan, tracks, version), tracks.len(), &self.path, Stdio::null()).await
+        ffmpeg.run(pass_args(input, plan, tracks, version), tracks.len(), input, Stdio::null()).await
     }
 }
 

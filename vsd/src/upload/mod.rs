@@ -20,4 +20,6 @@ pub(crate) mod runner;
 pub(crate) mod service;
 pub(crate) mod sessions;
 pub(crate) mod spool;
+mod spool_cipher;
+mod spool_input;
 pub(crate) mod worker;

@@ -1,6 +1,6 @@
 //! Starts ffmpeg on a file or on bytes in memory, and reads its outputs.
 
-use std::{path::Path, process::Stdio, sync::Arc};
+use std::{process::Stdio, sync::Arc};
 
 use bytes::Bytes;
 use futures::{StreamExt, channel::mpsc};
@@ -16,7 +16,7 @@ use vsd_core::{
     },
 };
 
-use super::ffmpeg::{COMMON_ARGS, ChildProcess, ReadDeadline, ffmpeg_version, program_missing};
+use super::ffmpeg::{ChildProcess, ReadDeadline, common_args, ffmpeg_version, program_missing};
 use crate::config::MediaConfig;
 
 /// Read from ffmpeg at a time.
@@ -38,11 +38,11 @@ impl FfmpegRunner {
         &self,
         args: Vec<String>,
         outputs: usize,
-        source: &Path,
+        source: &str,
         stdin: Stdio,
     ) -> Result<Ffmpeg, Failure> {
         let (media, version) = (&self.media, self.version().await?);
-        let args: Vec<_> = ["-nostdin"].into_iter().chain(COMMON_ARGS).map(str::to_owned).chain(args).collect();
+        let args: Vec<_> = ["-nostdin"].into_iter().chain(common_args(source)).map(str::to_owned).chain(args).collect();
         let started = ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin);
         let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
         let outputs =
@@ -80,7 +80,7 @@ impl Encoder for FfmpegRunner {
             {}
         });
         let args = format!("{input_args} -i {STDIN} -map_metadata -1 {output_args} pipe:{FIRST_OUTPUT_FD}");
-        self.run(args.split_whitespace().map(str::to_owned).collect(), 1, Path::new(STDIN), stdin.into()).await
+        self.run(args.split_whitespace().map(str::to_owned).collect(), 1, STDIN, stdin.into()).await
     }
 }
 
@@ -91,7 +91,7 @@ pub(crate) struct Ffmpeg {
     deadline: ReadDeadline,
     outputs: StreamMap<usize, ReaderStream<pipe::Receiver>>,
     version: FfmpegVersion,
-    source: Arc<Path>,
+    source: Arc<str>,
     media: MediaConfig,
 }
 

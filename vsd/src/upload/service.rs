@@ -21,19 +21,20 @@ use vsd_core::{
     meta::{
         Command, View,
         apply::next_upgrade_step,
-        table::{Role, UploadPhase, UploadRecord},
+        table::{Role, Scope, UploadPhase, UploadRecord},
     },
     upload::sidecar::{Sidecar, sidecar_tracks},
 };
 
 use super::{
-    begin::{begin_command, check_can_begin, check_room, invalid, upload_id},
+    begin::{access_of, begin_command, check_can_begin, check_quota, check_room, invalid, upload_id},
     ffmpeg::check_programs,
     sessions::{LiveSession, Uploader},
     spool::{SYNC_BYTES, SpoolFile, blocking},
 };
 use crate::{
-    meta::cluster_view::addrs_with_role,
+    caller::{REQUEST, audit, this_request},
+    meta::{CommandOrigin, cluster_view::addrs_with_role},
     rpc::{check_limit, command_origin, internal_error, page_start, reply, status},
 };
 
@@ -65,6 +66,7 @@ impl UploadService {
     }
 
     async fn begin_session(&self, request: v1::BeginRequest) -> Result<v1::Session, Failure> {
+        self.uploader.check_owner(&request.upload).await?;
         if !self.uploader.options().roles.contains(&Role::Uploader) {
             return self.begin_elsewhere(request).await;
         }
@@ -75,14 +77,16 @@ impl UploadService {
         // the first upload into a new library may be quicker than the leader's own upgrade, and needs it for its sidecars
         let step = next_upgrade_step(self.uploader.meta().local().tables()).map_err(internal_error)?;
         if let Some(step) = step {
-            self.uploader.meta().propose(step).await?;
+            self.uploader.meta().change(CommandOrigin::Node, step, false).await?;
         }
         self.uploader.meta().propose(Command::UploadBegin(Box::new(begin))).await?.into_result()?;
         self.session(upload).await
     }
 
     /// The session names the node that takes its bytes.
-    async fn begin_elsewhere(&self, request: v1::BeginRequest) -> Result<v1::Session, Failure> {
+    async fn begin_elsewhere(&self, mut request: v1::BeginRequest) -> Result<v1::Session, Failure> {
+        access_of(&self.uploader.meta().local().view(), &request)?;
+        forward_as_caller(&mut request);
         let mut others = self.uploader.meta().cluster_state();
         others.nodes.retain(|node| node.id != self.uploader.node().0);
         let uploaders = addrs_with_role(&others, Role::Uploader);
@@ -128,6 +132,7 @@ impl UploadService {
         mut pieces: Streaming<v1::AppendRequest>,
         acks: mpsc::Sender<Result<v1::AppendResponse, Status>>,
     ) -> Result<(), Failure> {
+        self.uploader.check_owner(&first.upload).await?;
         let upload = upload_id(&first.upload)?;
         let record = self.receiving(upload).await?;
         let live = self.uploader.live(upload);
@@ -163,6 +168,7 @@ impl UploadService {
     }
 
     async fn finish_session(&self, request: v1::FinishRequest) -> Result<v1::Session, Failure> {
+        self.uploader.check_owner(&request.upload).await?;
         let upload = upload_id(&request.upload)?;
         let session = self.session(upload).await?;
         if session.state() != v1::SessionState::Receiving {
@@ -240,7 +246,7 @@ impl UploadService {
 
     async fn find(&self, text: &str) -> Result<UploadId, Failure> {
         if let Ok(upload) = text.parse() {
-            return Ok(upload);
+            return self.uploader.check_owner(text).await.map(|()| upload);
         }
         let state = self.uploader.meta().read().await?;
         let view = state.view();
@@ -254,7 +260,9 @@ impl UploadService {
             let page = view.uploads(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
             let Some(last) = page.last() else { break };
             after = Some(last.id);
-            found.extend(page.iter().filter(|r| r.id.0.simple().to_string().starts_with(&wanted)).map(|r| r.id));
+            found.extend(
+                page.iter().filter(|r| is_own(r) && r.id.0.simple().to_string().starts_with(&wanted)).map(|r| r.id),
+            );
         }
         match found.as_slice() {
             [one] => Ok(*one),
@@ -366,6 +374,7 @@ async fn write_pieces(
                 alive = service.renew(&record).await;
                 renewed = tokio::time::Instant::now();
             }
+            let alive = alive.and_then(|()| check_quota(&service.uploader.meta().local().view(), &record, synced));
             if let Err(failure) = alive.and_then(|()| check_room(&service.uploader, 0, false)) {
                 ended = Err(failure);
                 break;
@@ -417,12 +426,12 @@ impl Upload for UploadService {
         let mut pieces = request.into_inner();
         let (acks, answers) = mpsc::channel(64);
         let service = self.clone();
-        tokio::spawn(async move {
+        tokio::spawn(REQUEST.scope(this_request(), async move {
             let Ok(Ok(Some(first))) = tokio::time::timeout(APPEND_IDLE, pieces.message()).await else { return };
             if let Err(failure) = service.append_all(first, pieces, acks.clone()).await {
                 let _ = acks.send(Err(status(failure))).await;
             }
-        });
+        }));
         Ok(Response::new(Box::pin(ReceiverStream::new(answers))))
     }
 
@@ -466,7 +475,7 @@ impl Upload for UploadService {
                 let page = view.uploads(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
                 let Some(last) = page.last() else { return Ok(answer) };
                 after = Some(last.id);
-                for record in page.iter().filter(|record| request.all || !record.is_over()) {
+                for record in page.iter().filter(|record| is_own(record) && (request.all || !record.is_over())) {
                     if answer.items.len() >= limit {
                         answer.next_page_token = answer.items.last().map(|s| s.upload.clone()).unwrap_or_default();
                         return Ok(answer);
@@ -479,7 +488,32 @@ impl Upload for UploadService {
     }
 }
 
+fn is_own(upload: &UploadRecord) -> bool {
+    this_request().caller.may_change(&upload.access)
+}
+
+/// For a request that this node sends on under its own certificate.
+pub(crate) fn forward_as_caller(request: &mut v1::BeginRequest) {
+    audit(format!("{} {}", request.upload, request.file_name));
+    if let Some(holder) = this_request().caller.holder().filter(|_| request.owner.is_empty()) {
+        request.owner.clone_from(&holder.account.name);
+    }
+}
+
 impl Uploader {
+    /// Refuses the id of another account's upload.
+    pub(crate) async fn check_owner(&self, id: &str) -> Result<(), Failure> {
+        if this_request().caller.has(Scope::Operate) {
+            return Ok(());
+        }
+        match self.meta().read().await?.view().upload(upload_id(id)?).map_err(internal_error)? {
+            Some(upload) if !is_own(&upload) => {
+                Err(Failure::new(ErrorCode::Denied, "this upload is of another account"))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Starts the processing of a received upload again, for a repeated call after a restart.
     fn process_if_open(&self, session: &v1::Session, upload: UploadId) {
         if !is_over(session.state()) && session.node == self.node().0 {

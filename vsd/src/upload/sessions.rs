@@ -16,6 +16,7 @@ use vs_core::{
     manifest::TrackKind,
 };
 use vs_wire::v1::{self, SessionState};
+use vsd_core::storage::cipher::KeyRing;
 use vsd_core::{
     meta::{
         View,
@@ -30,6 +31,7 @@ use super::{
     runner::FfmpegRunner,
     spool::{Spool, SpoolFile},
 };
+use crate::metrics::{Histogram, Metrics, Value};
 use crate::{
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::MediaConfig,
@@ -53,6 +55,7 @@ pub(crate) struct UploaderOptions {
     /// Without `uploader` the node begins no uploads; with `worker` it encodes.
     pub(crate) roles: Vec<Role>,
     pub(crate) spool: PathBuf,
+    pub(crate) keys: KeyRing,
     pub(crate) concurrency: usize,
     pub(crate) spool_full_percent: u8,
     /// How full chunks may make the spool's disk, if they are on it too, in percent.
@@ -126,6 +129,7 @@ pub(super) struct Inner {
     /// Uploads that this node has no room for.
     pub(super) declined: Mutex<DeclinedUploads>,
     pub(super) ffmpeg: FfmpegRunner,
+    pub(super) processing_times: Mutex<Histogram>,
     upload_slots: Arc<Semaphore>,
     memory_budget: Arc<Semaphore>,
     pub(super) tasks: TaskTracker,
@@ -137,7 +141,7 @@ impl Uploader {
         let chunks = ChunkClient::with_local_address(options.source_ip);
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
         let inner = Inner {
-            spool: Spool::new(options.spool.clone()),
+            spool: Spool::new(options.spool.clone(), options.keys.clone()),
             upload_slots: Arc::new(Semaphore::new(options.concurrency)),
             memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
             host: DaemonHost::new(meta.clone(), chunks, sender.clone()),
@@ -145,6 +149,7 @@ impl Uploader {
             live: Mutex::default(),
             running: Mutex::default(),
             declined: Mutex::default(),
+            processing_times: Histogram::new(&[1, 3, 10, 30, 100, 300, 1_000, 3_000]).into(),
             ffmpeg: FfmpegRunner::new(options.media.clone()),
             tasks: TaskTracker::new(),
             stop: CancellationToken::new(),
@@ -267,9 +272,20 @@ impl Uploader {
         &self.inner.host
     }
 
-    /// Metrics in Prometheus' text format.
-    pub(crate) fn metrics(&self) -> String {
-        self.inner.sender.metrics("upload")
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
+        self.inner.sender.metrics("upload", to);
+        let times = lock(&self.inner.processing_times).clone();
+        to.push(
+            "upload_processing_seconds",
+            "From the last byte of an upload to its end.",
+            Vec::new(),
+            Value::Histogram(times),
+        );
+        to.total(
+            "uploads_processing",
+            "Uploads that this node is making tracks of, or is about to.",
+            lock(&self.inner.running).len() as u64,
+        );
     }
 
     pub(crate) fn budget(&self) -> Arc<Semaphore> {

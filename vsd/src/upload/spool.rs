@@ -5,6 +5,7 @@
 //! | `<upload>` | the bytes |
 //! | `<upload>.synced` | length u64 LE up to which the bytes are synced, its CRC-32C u32 LE |
 //! | `<upload>.sidecars` | subtitles and a poster, as an encoded value |
+//! | `<upload>.tags` | only if the bytes and the sidecars are [encrypted](super::spool_cipher) |
 //!
 //! Invariant: the bytes below the offset that a client gets survive a power cut.
 
@@ -24,7 +25,12 @@ use vs_core::{
     hash::{Hash, Hasher},
     id::UploadId,
 };
-use vsd_core::{storage::pool::BufferPool, upload::sidecar::Sidecar};
+use vsd_core::{
+    storage::{cipher::KeyRing, pool::BufferPool},
+    upload::sidecar::Sidecar,
+};
+
+use super::spool_cipher::SpoolCipher;
 
 /// Bytes written between two syncs.
 pub(crate) const SYNC_BYTES: u64 = 32 << 20;
@@ -34,6 +40,7 @@ const READ_BYTES: usize = 1 << 20;
 #[derive(Clone, Debug)]
 pub(crate) struct Spool {
     dir: PathBuf,
+    keys: KeyRing,
 }
 
 /// The file of one upload, open for appending.
@@ -41,6 +48,7 @@ pub(crate) struct Spool {
 pub(crate) struct SpoolFile {
     file: File,
     marker: File,
+    cipher: Option<SpoolCipher>,
     /// Everything below this offset is written and hashed.
     pub(crate) written: u64,
     /// Everything below this offset survives a power cut.
@@ -49,8 +57,8 @@ pub(crate) struct SpoolFile {
 }
 
 impl Spool {
-    pub(crate) fn new(dir: PathBuf) -> Self {
-        Self { dir }
+    pub(crate) fn new(dir: PathBuf, keys: KeyRing) -> Self {
+        Self { dir, keys }
     }
 
     pub(crate) fn path(&self, upload: UploadId) -> PathBuf {
@@ -65,13 +73,44 @@ impl Spool {
         self.dir.join(format!("{upload}.sidecars"))
     }
 
+    fn tags(&self, upload: UploadId) -> PathBuf {
+        self.dir.join(format!("{upload}.tags"))
+    }
+
+    fn cipher(&self, upload: UploadId) -> io::Result<Option<SpoolCipher>> {
+        SpoolCipher::open(&self.tags(upload), &self.keys, upload)
+    }
+
+    pub(crate) fn is_encrypted(&self, upload: UploadId) -> bool {
+        self.tags(upload).exists()
+    }
+
+    /// Whether an upload here is plain, or has an earlier key.
+    pub(crate) fn needs_old_key(&self, upload: UploadId) -> bool {
+        self.cipher(upload).is_ok_and(|cipher| !self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
+    }
+
+    pub(crate) fn read(&self, upload: UploadId, at: u64, bytes: usize) -> io::Result<Bytes> {
+        static BUFFERS: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
+        let mut read = BUFFERS.take(bytes);
+        read_at(&File::open(self.path(upload))?, self.cipher(upload)?.as_ref(), read.as_mut(), at)?;
+        Ok(read.freeze())
+    }
+
     /// Durable when this returns. The upload is received only after that, so a torn file is written again or not needed.
     pub(crate) fn write_sidecars(&self, upload: UploadId, sidecars: &[Sidecar]) -> io::Result<()> {
         if sidecars.is_empty() && !self.sidecars(upload).exists() {
             return Ok(());
         }
         let file = File::create(self.sidecars(upload))?;
-        file.write_all_at(&codec::encode(&sidecars), 0)?;
+        let bytes = codec::encode(&sidecars);
+        file.write_all_at(
+            &match self.cipher(upload)? {
+                Some(cipher) => cipher.encrypt_file(bytes),
+                None => bytes,
+            },
+            0,
+        )?;
         file.sync_data()?;
         File::open(&self.dir)?.sync_all()
     }
@@ -80,7 +119,13 @@ impl Spool {
     pub(crate) fn read_sidecars(&self, upload: UploadId) -> io::Result<Vec<Sidecar>> {
         match fs::read(self.sidecars(upload)) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
-            read => Ok(codec::decode(&read?).unwrap_or_default()),
+            read => {
+                let bytes = match self.cipher(upload)? {
+                    Some(cipher) => cipher.decrypt_file(&read?).unwrap_or_default(),
+                    None => read?,
+                };
+                Ok(codec::decode(&bytes).unwrap_or_default())
+            }
         }
     }
 
@@ -92,15 +137,23 @@ impl Spool {
 
     /// Opens an upload's file at its synced offset, and reads it for the hash.
     pub(crate) fn open(&self, upload: UploadId) -> io::Result<SpoolFile> {
-        let synced = self.offset(upload);
+        let mut synced = self.offset(upload);
+        let mut cipher = match self.keys.current() {
+            _ if synced > 0 => self.cipher(upload)?,
+            Some(key) => Some(SpoolCipher::create(&self.tags(upload), key, upload)?),
+            None => remove_if_exists(&self.tags(upload)).map(|()| None)?,
+        };
+        if let Some(cipher) = &mut cipher {
+            synced = cipher.truncate(synced)?;
+        }
         let open = |path: &Path| OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path);
         let file = open(&self.path(upload))?;
         let marker = open(&self.marker(upload))?;
         file.set_len(synced)?;
         let mut hasher = Hasher::default();
-        for_each_block(&file, synced, |bytes| hasher.update(bytes))?;
+        for_each_block(&file, cipher.as_ref(), synced, |bytes| hasher.update(bytes))?;
         File::open(&self.dir)?.sync_all()?;
-        Ok(SpoolFile { file, marker, written: synced, synced, hasher })
+        Ok(SpoolFile { file, marker, cipher, written: synced, synced, hasher })
     }
 
     /// Whether all `bytes` of a received upload are synced. Bytes behind them came after its end, and are removed.
@@ -112,6 +165,11 @@ impl Spool {
         if length > bytes {
             OpenOptions::new().write(true).open(self.path(upload))?.set_len(bytes)?;
         }
+        if bytes > 0
+            && self.cipher(upload)?.map(|mut cipher| cipher.truncate(bytes)).transpose()?.is_some_and(|end| end < bytes)
+        {
+            return Ok(false);
+        }
         // a damaged marker does not lose the upload
         let synced = read_marker(&self.marker(upload))?.unwrap_or(u64::MAX);
         Ok(length.min(synced) >= bytes)
@@ -119,12 +177,9 @@ impl Spool {
 
     /// Removes the files of an upload, if there are any.
     pub(crate) fn remove(&self, upload: UploadId) {
-        for path in [self.sidecars(upload), self.path(upload), self.marker(upload)] {
-            match fs::remove_file(&path) {
-                Err(error) if error.kind() != ErrorKind::NotFound => {
-                    tracing::warn!(%error, path = %path.display(), "cannot remove a spool file");
-                }
-                _ => {}
+        for path in [self.sidecars(upload), self.path(upload), self.marker(upload), self.tags(upload)] {
+            if let Err(error) = remove_if_exists(&path) {
+                tracing::warn!(%error, path = %path.display(), "cannot remove a spool file");
             }
         }
     }
@@ -152,7 +207,10 @@ impl Spool {
 impl SpoolFile {
     /// Appends bytes; they are durable after the next [`Self::sync`].
     pub(crate) fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
-        self.file.write_all_at(bytes, self.written)?;
+        match &mut self.cipher {
+            Some(cipher) => cipher.append(&self.file, self.written, bytes)?,
+            None => self.file.write_all_at(bytes, self.written)?,
+        }
         self.hasher.update(bytes);
         self.written += bytes.len() as u64;
         Ok(())
@@ -164,6 +222,7 @@ impl SpoolFile {
             return Ok(());
         }
         self.file.sync_data()?;
+        self.cipher.as_ref().map(SpoolCipher::sync).transpose()?;
         let length = self.written.to_le_bytes();
         let marker = [&length[..], &crc32c::crc32c(&length).to_le_bytes()].concat();
         self.marker.write_all_at(&marker, 0)?;
@@ -178,12 +237,15 @@ impl SpoolFile {
     }
 }
 
-/// Reads bytes of a spooled upload.
-pub(crate) fn read(path: &Path, at: u64, bytes: usize) -> io::Result<Bytes> {
-    static BUFFERS: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
-    let mut read = BUFFERS.take(bytes);
-    File::open(path)?.read_exact_at(read.as_mut(), at)?;
-    Ok(read.freeze())
+fn read_at(file: &File, cipher: Option<&SpoolCipher>, into: &mut [u8], at: u64) -> io::Result<()> {
+    match cipher {
+        Some(cipher) => cipher.read_at(file, into, at),
+        None => file.read_exact_at(into, at),
+    }
+}
+
+fn remove_if_exists(path: &Path) -> io::Result<()> {
+    fs::remove_file(path).or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }
 
 /// Runs file work off the threads that serve tasks.
@@ -214,12 +276,17 @@ fn read_marker(path: &Path) -> io::Result<Option<u64>> {
     Ok((crc32c::crc32c(length).to_le_bytes() == crc).then(|| u64::from_le_bytes(value)))
 }
 
-fn for_each_block(file: &File, length: u64, mut each: impl FnMut(&[u8])) -> io::Result<()> {
+fn for_each_block(
+    file: &File,
+    cipher: Option<&SpoolCipher>,
+    length: u64,
+    mut each: impl FnMut(&[u8]),
+) -> io::Result<()> {
     let mut buffer = vec![0; READ_BYTES];
     let mut at = 0;
     while at < length {
         let want = usize::try_from(length - at).map_or(READ_BYTES, |left| left.min(READ_BYTES));
-        file.read_exact_at(&mut buffer[..want], at)?;
+        read_at(file, cipher, &mut buffer[..want], at)?;
         each(&buffer[..want]);
         at += want as u64;
     }
@@ -230,10 +297,43 @@ fn for_each_block(file: &File, length: u64, mut each: impl FnMut(&[u8])) -> io::
 mod tests {
     use super::*;
 
+    fn keys() -> KeyRing {
+        KeyRing::new(vec![vsd_core::storage::cipher::StorageKey::new(&[7; 32])])
+    }
+
+    #[test]
+    fn an_encrypted_upload_reads_back_at_any_offset_and_not_once_it_is_changed() {
+        let scratch = tempfile::tempdir().expect("a scratch folder");
+        let (spool, upload) = (Spool::new(scratch.path().to_owned(), keys()), UploadId::from_random([3; 16]));
+        let plain: Vec<u8> = (0..200_000_u32).flat_map(u32::to_le_bytes).collect();
+        for piece in [&plain[..1], &plain[1..70_000], &plain[70_000..]] {
+            let mut file = spool.open(upload).expect("opened");
+            file.append(piece)
+                .and_then(|()| file.sync())
+                .and_then(|()| file.append(b"lost in a crash"))
+                .expect("written");
+        }
+        assert_eq!(spool.open(upload).expect("opened").sha256(), Hash::of(&plain));
+        for (at, bytes) in [(0, plain.len()), (1, 1), (69_999, 2), (332_143, 300_000), (plain.len(), 0)] {
+            assert!(spool.read(upload, at as u64, bytes).expect("read") == plain[at..at + bytes], "{at}");
+        }
+        let mut stored = fs::read(spool.path(upload)).expect("read");
+        assert!(stored.chunks(16).zip(plain.chunks(16)).all(|(stored, plain)| stored != plain));
+        stored[100_000] ^= 1;
+        fs::write(spool.path(upload), stored).expect("written");
+        assert!(spool.read(upload, 70_000, 1).is_err() && spool.read(upload, 0, 70_000).is_ok());
+        assert!(Spool::new(scratch.path().to_owned(), KeyRing::default()).open(upload).is_err());
+    }
+
     #[test]
     fn uploads_resume_at_the_last_synced_offset() {
+        resume_with(KeyRing::default());
+        resume_with(keys());
+    }
+
+    fn resume_with(keys: KeyRing) {
         let scratch = tempfile::tempdir().expect("a scratch folder");
-        let spool = Spool::new(scratch.path().to_owned());
+        let spool = Spool::new(scratch.path().to_owned(), keys);
         let upload = UploadId::from_random([3; 16]);
         let mut file = spool.open(upload).expect("opened");
         file.append(b"synced").expect("written");

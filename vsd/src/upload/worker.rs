@@ -1,5 +1,6 @@
 //! Finishes uploads in the background: those of this node, and those that another node has left. A worker also encodes.
 
+use std::time::Instant;
 use std::{collections::hash_map::Entry, time::Duration};
 
 use vs_core::{error::Failure, id::UploadId};
@@ -101,9 +102,13 @@ impl Uploader {
         self.inner.tasks.spawn(async move {
             // in a task of its own, so that the upload can be resumed even after a panic
             let host = DaemonUploadHost::new(uploader.clone(), upload, stop);
+            let began = Instant::now();
             let ended = tokio::spawn(async move { process::process_upload(&host, upload).await }).await;
             match ended {
-                Ok(UploadOutcome::Finished) => uploader.discard(upload),
+                Ok(UploadOutcome::Finished) => {
+                    lock(&uploader.inner.processing_times).add(began.elapsed());
+                    uploader.discard(upload);
+                }
                 Ok(UploadOutcome::Declined) => uploader.decline(upload),
                 Ok(UploadOutcome::Cancelled) => {}
                 Err(error) => tracing::error!(%upload, %error, "upload processing panicked"),

@@ -17,15 +17,20 @@
 
 use std::{
     collections::BTreeMap,
-    env, fs, io,
+    env,
+    fmt::Display,
+    fs, io,
     path::{Path, PathBuf},
+    str::FromStr,
     time::Duration,
 };
 
 use serde::{Deserialize, Deserializer, de::Error as _};
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::ClusterId,
+    token::Token,
 };
 
 use super::{
@@ -49,6 +54,11 @@ pub struct ContextSettings {
     pub timeout: Option<Duration>,
     /// The cluster that the endpoints of a context have to belong to.
     pub cluster: Option<ClusterId>,
+    /// SHA-256 of the certificate of that cluster's authority. With it connections are encrypted.
+    #[serde(deserialize_with = "parsed")]
+    pub authority: Option<Hash>,
+    #[serde(deserialize_with = "parsed")]
+    pub token: Option<Token>,
     pub stale: Option<bool>,
     pub color: Option<ColorWhen>,
     pub output: Option<OutputFormat>,
@@ -64,6 +74,8 @@ impl ContextSettings {
     pub const KEYS: &[(&str, &str)] = &[
         ("endpoints", "nodes to talk to, a list of HOST:PORT"),
         ("cluster", "id of the cluster at these endpoints; noted at the first use of a context"),
+        ("authority", "fingerprint of its certificate authority; noted by `vsctl login`"),
+        ("token", "written by `vsctl login`"),
         ("timeout", "time limit for a whole command, as in 30s"),
         ("stale", "allow stale reads from the answering node"),
         ("color", "auto, always or never"),
@@ -114,7 +126,11 @@ impl Config {
             let line = error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count());
             let place = line.map_or_else(String::new, |line| format!(" line {}", line + 1));
             let failure = invalid(format!("{}{place}: {}", path.display(), error.message().replace('\n', " ")));
-            match line.and_then(|line| text.lines().nth(line)).map(str::trim).filter(|line| !line.is_empty()) {
+            match line
+                .and_then(|line| text.lines().nth(line))
+                .map(str::trim)
+                .filter(|line| !line.is_empty() && !line.contains("token"))
+            {
                 Some(line) => failure.because(line),
                 None => failure,
             }
@@ -244,6 +260,10 @@ fn invalid(what: impl Into<String>) -> Failure {
 fn endpoints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<String>>, D::Error> {
     let list = Vec::<String>::deserialize(deserializer)?;
     flags::endpoints(&list.join(",")).map(|list| Some(list.0)).map_err(D::Error::custom)
+}
+
+fn parsed<'de, D: Deserializer<'de>, T: FromStr<Err: Display>>(deserializer: D) -> Result<Option<T>, D::Error> {
+    String::deserialize(deserializer)?.parse().map(Some).map_err(D::Error::custom)
 }
 
 fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {

@@ -13,6 +13,7 @@ use clap::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
+    token::redact,
 };
 
 use super::{choice::ColorWhen, hints::complete_hint};
@@ -35,7 +36,7 @@ pub fn render_failure(failure: &Failure, color: bool) -> String {
     if let Some(hint) = &failure.hint {
         text.push_str(&format!("{bold}hint:{end} {}\n", sanitize(&complete_hint(hint))));
     }
-    text
+    redact(&text)
 }
 
 /// Writes the error message to stderr. A closed stderr is ignored.

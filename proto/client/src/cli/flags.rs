@@ -4,7 +4,7 @@
 //! [`parse`](super::parse), resolves settings with [`CommonArgs::resolve`] and ends with
 //! [`report_error`](super::report_error).
 
-use std::{sync::LazyLock, time::Duration};
+use std::{path::PathBuf, sync::LazyLock, time::Duration};
 
 use clap::{Args, Command};
 use vs_core::limit::DEFAULT_PORT;
@@ -29,6 +29,9 @@ pub struct CommonArgs {
     /// Nodes to ask, HOST:PORT[,…]; the first to answer is used
     #[arg(short, long, global = true, value_name = "ADDRS", value_parser = endpoints, help_heading = GLOBAL_HEADING)]
     pub endpoint: Option<Endpoints>,
+    /// Read the token from this file, - for stdin
+    #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL_HEADING)]
+    pub token_file: Option<PathBuf>,
     /// Allow stale reads from the answering node
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
     pub stale: bool,
@@ -100,6 +103,7 @@ pub fn positive_duration(text: &str) -> Result<Duration, String> {
 const ENV_VARS: &[(&str, &str, &str)] = &[
     ("context", "VSCTL_CONTEXT", "VSPLAY_CONTEXT"),
     ("endpoint", "VSCTL_ENDPOINT", "VSPLAY_ENDPOINT"),
+    ("token_file", "VSCTL_TOKEN_FILE", "VSPLAY_TOKEN_FILE"),
     ("stale", "VSCTL_STALE", "VSPLAY_STALE"),
     ("timeout", "VSCTL_TIMEOUT", "VSPLAY_TIMEOUT"),
     ("verbose", "VSCTL_VERBOSE", "VSPLAY_VERBOSE"),

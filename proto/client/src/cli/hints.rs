@@ -7,8 +7,8 @@ use crate::connect::channel::UNREACHABLE_HINT;
 
 /// The configuration that the systemd unit reads.
 const SERVICE_CONFIG: &str = "/etc/vsd.toml";
-/// Commands of `vsctl` that ask no node.
-const LOCAL_COMMANDS: [&str; 3] = [" help", " config", " context add"];
+/// Commands of `vsctl` that ask no node. Nor is a join token made by the node that needs it.
+const LOCAL_COMMANDS: [&str; 4] = [" node token", " help", " config", " context add"];
 
 /// Errors are printed in many places, and all of them belong to the one command line of this process.
 static TARGET: OnceLock<HintTarget> = OnceLock::new();

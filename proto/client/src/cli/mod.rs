@@ -15,4 +15,4 @@ pub use exit::{
     report_error, shutdown_signal,
 };
 pub use hints::{HintTarget, complete_hint};
-pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, resolve_video};
+pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, read_token, resolve_video};

@@ -1,25 +1,33 @@
 //! Resolves settings to the first value of flag, environment, context, file and default, and `@last` to the last upload.
 
-use std::time::Duration;
+use std::{
+    fs::File,
+    io::{self, Read},
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use clap::{ArgMatches, parser::ValueSource};
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::ClusterId,
     limit::{DEFAULT_PORT, PAGE_ITEMS_MAX},
     text::shell_quote,
+    token::Token,
 };
 use vs_wire::v1;
 
 use super::{
     choice::{ColorWhen, Origin, Setting},
-    config_file::Config,
+    config_file::{Config, ContextSettings},
     flags::{CommonArgs, Program},
     hints::HintTarget,
 };
 use crate::connect::{
     channel::{Client, expect_cluster},
     failover::FailoverClient,
+    tls::Credentials,
 };
 
 /// The name of the last upload.
@@ -80,6 +88,8 @@ pub struct ClientConfig {
     pub stale: Setting<bool>,
     pub color: Setting<ColorWhen>,
     pub verbose: u8,
+    /// The file of `--token-file`, and its token.
+    pub given_token: Option<(PathBuf, Token)>,
 }
 
 /// Where the argument with this id was given: on the command line, in the environment, or not at all.
@@ -117,6 +127,7 @@ impl CommonArgs {
             stale: config.resolve(stale, name, |s| s.stale, false),
             color: config.resolve(self.color.zip(origin("color")), name, |s| s.color, ColorWhen::Auto),
             verbose: self.verbose,
+            given_token: self.token_file.clone().zip(self.token_file.as_deref().map(read_token).transpose()?),
             context,
             config,
         })
@@ -135,6 +146,7 @@ impl ClientConfig {
             stale: Setting { value: false, origin: Origin::Default },
             color: Setting { value: common.color.unwrap_or_default(), origin: Origin::Default },
             verbose: common.verbose,
+            given_token: None,
         }
     }
 
@@ -150,9 +162,40 @@ impl ClientConfig {
         }
     }
 
+    /// The context whose authority and token count. With `--endpoint` that is one that has such an endpoint, or one that was named.
+    #[must_use]
+    pub fn login_context(&self) -> Option<(&String, &ContextSettings)> {
+        let contexts = self.config.contexts();
+        let current = self.context_name().and_then(|name| contexts.get_key_value(name));
+        let is_named = self.context.as_ref().is_some_and(|context| context.origin != Origin::File);
+        if is_named || !matches!(self.endpoints.origin, Origin::Flag(_) | Origin::Environment(_)) {
+            return current;
+        }
+        let has_endpoint = |(_, context): &(_, &ContextSettings)| {
+            context.endpoints.iter().flatten().any(|addr| self.endpoints.value.contains(addr))
+        };
+        current.into_iter().chain(contexts).find(has_endpoint)
+    }
+
+    #[must_use]
+    pub fn token(&self) -> Option<Token> {
+        self.given_token.as_ref().map(|(_, token)| *token).or_else(|| self.login_context()?.1.token)
+    }
+
+    /// None if connections are plain. That of a context wins: it may have been accepted after the token was made.
+    #[must_use]
+    pub fn authority(&self) -> Option<Hash> {
+        let (token, context) = (self.token(), self.login_context().map(|(_, context)| context));
+        let context = context.filter(|context| token.is_none_or(|token| context.cluster == Some(token.cluster)));
+        context.and_then(|context| context.authority).or(token.map(|token| token.authority))
+    }
+
     /// Binds this process to the cluster: its calls go to no other one, and neither do the commands in its hints.
     pub fn bind_process(&self) {
         self.pinned_cluster().into_iter().for_each(expect_cluster);
+        if let Some(authority) = self.authority() {
+            Credentials::of_client(authority, self.token().as_ref()).install();
+        }
         let endpoints = self.endpoints.value.clone();
         let flag = match (&self.endpoints.origin, &self.context) {
             (Origin::Flag(_), _) => Some(("--endpoint", shell_quote(&endpoints.join(",")))),
@@ -173,6 +216,25 @@ impl ClientConfig {
     pub fn failover_client(&self) -> FailoverClient {
         FailoverClient::new(self.endpoints.value.clone())
     }
+}
+
+/// The token in a file, or on standard input for `-`.
+///
+/// # Errors
+/// When there is none.
+pub fn read_token(path: &Path) -> Result<Token, Failure> {
+    const FILE_BYTES_MAX: u64 = 4_096;
+    let mut bytes = Vec::new();
+    let read = match path.to_str() {
+        Some("-") => io::stdin().take(FILE_BYTES_MAX).read_to_end(&mut bytes),
+        _ => File::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes)),
+    };
+    read.map_err(|error| {
+        Failure::new(ErrorCode::Config, format!("cannot read the token file {}", path.display())).because(error)
+    })?;
+    String::from_utf8_lossy(&bytes)
+        .parse()
+        .map_err(|failure: Failure| failure.because(format!("in {}", path.display())))
 }
 
 fn local_endpoint() -> String {

@@ -18,7 +18,8 @@ use vs_core::{
 use vs_wire::{
     CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
     v1::{
-        admin_client::AdminClient, cluster_client::ClusterClient, fault_client::FaultClient, meta_client::MetaClient,
+        access_client::AccessClient, admin_client::AdminClient, cluster_client::ClusterClient,
+        fault_client::FaultClient, meta_client::MetaClient, operations_client::OperationsClient,
         supervisor_client::SupervisorClient, upload_client::UploadClient,
     },
 };
@@ -26,6 +27,7 @@ use vs_wire::{
 use super::{
     chunk::ChunkClient,
     connection::{Connector, root_cause},
+    tls::{Credentials, distrust_in},
 };
 
 /// Head start of each endpoint over the next one.
@@ -59,16 +61,25 @@ pub struct Client {
 /// A channel that adds the id of a client session's call to its requests.
 pub type SessionChannel = InterceptedService<Channel, CallIdInterceptor>;
 
-/// Adds the expected cluster and the id of a client session's call to the request.
+/// Adds the expected cluster, the token and the id of a client session's call to the request.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct CallIdInterceptor(Option<CallId>);
+pub struct CallIdInterceptor {
+    call_id: Option<CallId>,
+    /// A token is never sent over a plain connection.
+    is_encrypted: bool,
+}
 
 impl Interceptor for CallIdInterceptor {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         if let Some(cluster) = EXPECTED_CLUSTER.get() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
-        if let Some(call_id) = self.0 {
+        if let Some(token) =
+            Credentials::current().filter(|_| self.is_encrypted).and_then(|tls| tls.authorization.clone())
+        {
+            request.metadata_mut().as_mut().insert(hyper::header::AUTHORIZATION, token);
+        }
+        if let Some(call_id) = self.call_id {
             call_id.write_to(request.metadata_mut());
         }
         Ok(request)
@@ -95,11 +106,12 @@ impl Client {
             }
         };
         let mut attempts: FuturesUnordered<_> = (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
-        let mut errors = Vec::new();
+        let (mut errors, mut distrust) = (Vec::new(), None);
         let first = async {
             while let Some((addr, connected)) = attempts.next().await {
                 match connected {
                     Ok(client) => return Some(client),
+                    Err(why) if why.code == ErrorCode::Untrusted => distrust = Some(why.because(format!("at {addr}"))),
                     Err(why) => errors.push(format!("{addr}  {why}")),
                 }
             }
@@ -109,6 +121,9 @@ impl Client {
         if let Ok(Some(client)) = connected {
             return Ok(client);
         }
+        if let Some(failure) = distrust {
+            return Err(failure);
+        }
         let mut failure = Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", endpoints.join(", ")));
         failure.why = errors;
         if connected.is_err() {
@@ -117,22 +132,27 @@ impl Client {
         Err(failure.hint(UNREACHABLE_HINT))
     }
 
-    async fn connect_one(addr: &str) -> Result<Self, String> {
+    async fn connect_one(addr: &str) -> Result<Self, Failure> {
+        let unreachable = |why| Failure::new(ErrorCode::Unreachable, why);
         let endpoint = Endpoint::from_shared(format!("http://{addr}"))
-            .map_err(|_| "not a HOST:PORT".to_owned())?
+            .map_err(|_| unreachable("not a HOST:PORT".to_owned()))?
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .http2_keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10));
+        let call_id = CallIdInterceptor { call_id: None, is_encrypted: Credentials::current().is_some() };
         let connector = Connector::new(HttpConnector::new(), CONNECT_TIMEOUT);
-        let channel = endpoint.connect_with_connector(connector).await.map_err(|error| root_cause(&error))?;
-        Ok(Self { channel, addr: addr.to_owned(), call_id: CallIdInterceptor::default() })
+        let channel = endpoint
+            .connect_with_connector(connector)
+            .await
+            .map_err(|error| distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error))))?;
+        Ok(Self { channel, addr: addr.to_owned(), call_id })
     }
 
     /// The same connection for one call of a client session.
     #[must_use]
     pub(crate) fn with_call_id(&self, call_id: Option<CallId>) -> Self {
-        Self { call_id: CallIdInterceptor(call_id), ..self.clone() }
+        Self { call_id: CallIdInterceptor { call_id, ..self.call_id }, ..self.clone() }
     }
 
     /// The endpoint that answered.
@@ -154,6 +174,17 @@ impl Client {
     #[must_use]
     pub fn admin(&self) -> AdminClient<SessionChannel> {
         AdminClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn access(&self) -> AccessClient<SessionChannel> {
+        AccessClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn operations(&self) -> OperationsClient<SessionChannel> {
+        OperationsClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     /// Fault injection into a node of `vsd dev`.

@@ -1,4 +1,4 @@
-//! Chunk transfers over plain HTTP/1.1, with connections kept open.
+//! Chunk transfers over HTTP/1.1, with connections kept open.
 
 use std::{
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
@@ -19,7 +19,10 @@ use vs_core::{
     limit::CHUNK_BYTES_MAX,
 };
 
-use super::connection::{Connector, root_cause};
+use super::{
+    connection::{Connector, root_cause},
+    tls::Credentials,
+};
 
 /// How long a node may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -196,7 +199,13 @@ impl ChunkClient {
         body: Body,
         deadline: Duration,
     ) -> Result<Response<Incoming>, ChunkError> {
-        let mut request = Request::builder().method(method).uri(format!("http://{addr}{path}"));
+        let tls = Credentials::current();
+        // connections are pooled by scheme, so plain ones are left once a cluster has moved to TLS
+        let scheme = if tls.is_some() { "https" } else { "http" };
+        let mut request = Request::builder().method(method).uri(format!("{scheme}://{addr}{path}"));
+        if let Some(token) = tls.and_then(|tls| tls.authorization.clone()) {
+            request = request.header(hyper::header::AUTHORIZATION, token);
+        }
         if let Some(PutHeaders { node, index }) = headers {
             request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);
         }

@@ -1,4 +1,4 @@
-//! Connections to nodes. They are plain TCP, unless something stands in their way: in a node of `vsd dev` that is
+//! Connections to nodes. They are TCP or TLS, unless something stands in their way: in a node of `vsd dev` that is
 //! [`testing::faulty_link`](crate::testing::faulty_link), which delays, loses and holds back data.
 
 use std::{
@@ -17,10 +17,12 @@ use hyper_util::{
     rt::TokioIo,
 };
 use tokio::{
-    io::{AsyncRead, AsyncWrite, DuplexStream, ReadBuf},
+    io::{AsyncRead, AsyncWrite, AsyncWriteExt, DuplexStream},
     net::TcpStream,
 };
 use tonic::{codegen::Service, transport::Uri};
+
+use super::tls::Credentials;
 
 /// Stands between this process and the nodes that it connects to.
 pub trait LinkProxy: fmt::Debug + Send + Sync {
@@ -38,24 +40,27 @@ pub fn inject_link_faults(proxy: Arc<dyn LinkProxy>) {
     let _ = LINK_PROXY.set(proxy);
 }
 
-/// A connection to a node.
-#[derive(Debug)]
-pub enum NodeStream {
-    Direct(TcpStream),
-    Proxied(DuplexStream),
-}
+/// Plain, encrypted or proxied.
+pub trait Stream: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin {}
 
-impl NodeStream {
-    /// A new connection, before anything is sent over it.
-    ///
-    /// # Errors
-    /// When it has broken already.
-    pub fn new(stream: TcpStream) -> io::Result<Self> {
-        match LINK_PROXY.get() {
-            None => Ok(Self::Direct(stream)),
-            Some(proxy) => Ok(Self::Proxied(Arc::clone(proxy).forward(stream.peer_addr()?, stream))),
-        }
-    }
+impl<S: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin> Stream for S {}
+
+pub type NodeStream = Box<dyn Stream>;
+
+/// Sends the preface over a new connection, and encrypts what follows if there are credentials.
+///
+/// # Errors
+/// When it breaks, or the handshake fails.
+pub async fn open_stream(stream: TcpStream, preface: &[u8], tls: Option<&Credentials>) -> io::Result<NodeStream> {
+    let mut stream: NodeStream = match LINK_PROXY.get() {
+        None => Box::new(stream),
+        Some(proxy) => Box::new(Arc::clone(proxy).forward(stream.peer_addr()?, stream)),
+    };
+    stream.write_all(preface).await?;
+    Ok(match tls {
+        Some(tls) => Box::new(tls.connect(stream).await?),
+        None => stream,
+    })
 }
 
 /// Completes once a connection to this node can be made.
@@ -65,67 +70,54 @@ pub async fn wait_until_reachable(peer: SocketAddr) {
     }
 }
 
-impl AsyncRead for NodeStream {
-    fn poll_read(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Direct(stream) => Pin::new(stream).poll_read(cx, buf),
-            Self::Proxied(stream) => Pin::new(stream).poll_read(cx, buf),
-        }
+/// hyper's pool needs a trait that `TokioIo` has only for TCP.
+#[derive(Debug)]
+pub(crate) struct Pooled(TokioIo<NodeStream>);
+
+impl Connection for Pooled {
+    fn connected(&self) -> Connected {
+        Connected::new()
     }
 }
 
-impl AsyncWrite for NodeStream {
-    fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
-        match self.get_mut() {
-            Self::Direct(stream) => Pin::new(stream).poll_write(cx, buf),
-            Self::Proxied(stream) => Pin::new(stream).poll_write(cx, buf),
-        }
+impl hyper::rt::Read for Pooled {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: hyper::rt::ReadBufCursor<'_>,
+    ) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_read(cx, buf)
+    }
+}
+
+impl hyper::rt::Write for Pooled {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.0).poll_write(cx, buf)
     }
 
     fn poll_write_vectored(
-        self: Pin<&mut Self>,
+        mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         bufs: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        match self.get_mut() {
-            Self::Direct(stream) => Pin::new(stream).poll_write_vectored(cx, bufs),
-            Self::Proxied(stream) => Pin::new(stream).poll_write_vectored(cx, bufs),
-        }
+        Pin::new(&mut self.0).poll_write_vectored(cx, bufs)
     }
 
     fn is_write_vectored(&self) -> bool {
-        match self {
-            Self::Direct(stream) => stream.is_write_vectored(),
-            Self::Proxied(stream) => stream.is_write_vectored(),
-        }
+        self.0.is_write_vectored()
     }
 
-    fn poll_flush(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Direct(stream) => Pin::new(stream).poll_flush(cx),
-            Self::Proxied(stream) => Pin::new(stream).poll_flush(cx),
-        }
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_flush(cx)
     }
 
-    fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Direct(stream) => Pin::new(stream).poll_shutdown(cx),
-            Self::Proxied(stream) => Pin::new(stream).poll_shutdown(cx),
-        }
-    }
-}
-
-impl Connection for NodeStream {
-    fn connected(&self) -> Connected {
-        match self {
-            Self::Direct(stream) => stream.connected(),
-            Self::Proxied(_) => Connected::new(),
-        }
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_shutdown(cx)
     }
 }
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
-type Connecting = Pin<Box<dyn Future<Output = Result<TokioIo<NodeStream>, BoxError>> + Send>>;
+type Connecting = Pin<Box<dyn Future<Output = Result<Pooled, BoxError>> + Send>>;
 
 /// Makes connections for HTTP.
 #[derive(Clone, Debug)]
@@ -137,13 +129,14 @@ pub(crate) struct Connector {
 impl Connector {
     pub(crate) fn new(mut http: HttpConnector, timeout: Duration) -> Self {
         http.set_nodelay(true);
+        http.enforce_http(false);
         http.set_connect_timeout(Some(timeout));
         Self { http, timeout }
     }
 }
 
 impl Service<Uri> for Connector {
-    type Response = TokioIo<NodeStream>;
+    type Response = Pooled;
     type Error = BoxError;
     type Future = Connecting;
 
@@ -159,7 +152,9 @@ impl Service<Uri> for Connector {
                 let waited = tokio::time::timeout(limit, wait_until_reachable(peer)).await;
                 waited.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))?;
             }
-            Ok(TokioIo::new(NodeStream::new(connecting.await?.into_inner())?))
+            let (stream, tls) = (connecting.await?.into_inner(), Credentials::current());
+            let opened = tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
+            Ok(Pooled(TokioIo::new(opened.map_err(io::Error::from)??)))
         })
     }
 }

@@ -7,6 +7,7 @@ pub mod failover;
 pub mod follow;
 pub mod retry;
 pub mod session;
+pub mod tls;
 
 pub use channel::Client;
 pub use failover::FailoverClient;

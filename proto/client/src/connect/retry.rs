@@ -60,9 +60,9 @@ impl CallError {
     /// Whether a retry may succeed.
     #[must_use]
     pub fn is_transient(self) -> bool {
-        use vs_core::error::ErrorCode::{Busy, NoQuorum, NotLeader, Timeout, Unreachable};
+        use vs_core::error::ErrorCode::{Busy, Limited, NoQuorum, NotLeader, Timeout, Unreachable};
         match self {
-            Self::Answered(code) => matches!(code, NoQuorum | NotLeader | Busy | Unreachable | Timeout),
+            Self::Answered(code) => matches!(code, NoQuorum | NotLeader | Busy | Limited | Unreachable | Timeout),
             Self::Disconnected | Self::TimedOut => true,
         }
     }

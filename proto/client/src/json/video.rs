@@ -115,6 +115,8 @@ row! {
         media: MediaSummary = MediaSummary::new(&video),
         file_modified_at: Option<String> = timestamp(video.file_modified_ms),
         last_viewed_at: Option<String> = timestamp(video.viewed_at_ms),
+        owner: Option<String> = non_empty(&video.owner),
+        viewers: Option<Vec<String>> = video.private.then(|| video.viewers.clone()),
     }
 }
 

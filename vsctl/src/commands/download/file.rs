@@ -23,7 +23,7 @@ use crate::output::{self, progress::ProgressTask};
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;
 
-pub(super) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
+pub(crate) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
     match fs::metadata(dest) {
         // renaming DEST.part would replace a device by a file
         Ok(metadata) if !metadata.is_file() => {
@@ -36,8 +36,12 @@ pub(super) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
 }
 
 /// Whether DEST is a complete download of the track.
-pub(super) async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
-    let (dest, bytes, sha256) = (dest.to_owned(), track.bytes, track.sha256);
+pub(crate) async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
+    has_content(dest, track.bytes, track.sha256).await
+}
+
+pub(crate) async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
+    let dest = dest.to_owned();
     let read = move || -> io::Result<bool> {
         let mut file = File::open(dest)?;
         if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
@@ -59,21 +63,21 @@ fn exists(dest: &Path) -> Failure {
         .hint("keep both with `--to FOLDER`, which names files by title; `--force` destroys the one that exists")
 }
 
-pub(super) async fn to_stdout(reader: &VideoReader, track: &Track, task: &ProgressTask) -> anyhow::Result<()> {
+pub(crate) async fn to_stdout(reader: &VideoReader, track: &Track, task: &ProgressTask) -> anyhow::Result<()> {
     TrackDownload { reader, track, task }.run(&mut Sink::Stdout, 0).await
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct WriteMode<'a> {
+pub(crate) struct WriteMode<'a> {
     /// Follows DEST in the name of the incomplete file.
-    pub(super) part_suffix: &'a str,
+    pub(crate) part_suffix: &'a str,
     /// Goes on with `DEST.part`.
-    pub(super) resume: bool,
+    pub(crate) resume: bool,
     /// Replaces DEST.
-    pub(super) force: bool,
+    pub(crate) force: bool,
 }
 
-pub(super) async fn to_file(
+pub(crate) async fn to_file(
     reader: &VideoReader,
     track: &Track,
     dest: &Path,
@@ -126,7 +130,7 @@ fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
 }
 
-pub(super) fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
+pub(crate) fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
     let what = format!("cannot {action} {}", path.display());
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {

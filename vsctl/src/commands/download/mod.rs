@@ -1,7 +1,7 @@
 //! `vsctl download`: one video to a file, or several into a folder.
 
-mod file;
-mod names;
+pub(crate) mod file;
+pub(crate) mod names;
 
 use std::{
     collections::HashSet,

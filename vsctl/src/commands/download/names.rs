@@ -49,7 +49,7 @@ pub(super) fn file_name(uploaded_as: &str, id: &str, track: &Track) -> String {
 }
 
 /// `Heat.mkv`, `Heat (2).mkv`, … without end, in the folder that the video's tag names.
-pub(super) fn paths_by_title(
+pub(crate) fn paths_by_title(
     root: &Path,
     folder_tag: &str,
     video: &v1::Video,

@@ -8,9 +8,10 @@ pub(crate) mod show;
 
 use clap::{Args, Subcommand};
 use vs_client::connect::Client;
-use vs_core::error::Exit;
+use vs_core::{error::Exit, id::NodeId};
 use vs_wire::v1;
 
+use super::access::token;
 use crate::{app::App, output, tables::node::NODES};
 use find::rows_with_latency;
 
@@ -39,6 +40,14 @@ pub(crate) enum NodeCommand {
     Drain(drain::DrainArgs),
     Undrain(drain::UndrainArgs),
     Set(set::SetArgs),
+    Token(token::JoinTokenArgs),
+    /// Leave a removed node out of lists
+    #[command(after_help = "Examples:\n  vsctl node hide n5\n  vsctl node hide n5 --dry-run")]
+    Hide {
+        /// Which node
+        #[arg(value_name = "NODE")]
+        node: NodeId,
+    },
 }
 
 impl NodeCommand {
@@ -56,11 +65,17 @@ impl NodeCommand {
 /// List nodes with their state, disk usage and latency
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
-pub(crate) struct LsArgs {}
+pub(crate) struct LsArgs {
+    /// Also hidden nodes
+    #[arg(long)]
+    all: bool,
+}
 
 pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
-        NodeCommand::Ls(LsArgs {}) => ls(app).await,
+        NodeCommand::Ls(LsArgs { all }) => ls(all, app).await,
+        NodeCommand::Token(args) => token::for_node(&args, app).await,
+        NodeCommand::Hide { node } => hide(node, app).await,
         NodeCommand::Show(args) => show::show(&args, app).await,
         NodeCommand::Ping(args) => show::ping(&args, app).await,
         NodeCommand::Set(args) => set::set(args, app).await,
@@ -71,12 +86,20 @@ pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit>
     }
 }
 
-async fn ls(app: &App) -> anyhow::Result<Exit> {
+async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
     NODES.check(&app.style)?;
     let request = v1::ListNodesRequest { consistency: app.consistency() };
     let list = |client: Client, request| async move { client.admin().list_nodes(request).await };
-    let answer = app.query("ListNodes", request, list).await?;
+    let mut answer = app.query("ListNodes", request, list).await?;
+    answer.items.retain(|node| all || !node.hidden);
     app.print_staleness(answer.age_ms);
     output::list(&app.style, &NODES, &rows_with_latency(&answer.items, app).await, None)?;
+    Ok(Exit::Ok)
+}
+
+async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {
+    let hide = |client: Client, request| async move { client.operations().hide_node(request).await };
+    app.query("HideNode", v1::HideNodeRequest { node: node.0, dry_run: app.dry_run }, hide).await?;
+    app.print_change(&format!("hide {node}"), &format!("{node} is hidden; `vsctl node ls --all` lists it"));
     Ok(Exit::Ok)
 }

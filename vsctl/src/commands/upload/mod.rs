@@ -81,6 +81,9 @@ pub(crate) struct UploadArgs {
     /// auto, replicate[:N] or erasure
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
+    /// Other accounts do not see it
+    #[arg(long)]
+    private: bool,
     /// Upload the videos in folders
     #[arg(short, long)]
     recursive: bool,
@@ -121,6 +124,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         renditions: args.renditions,
         redundancy: args.redundancy,
         on_duplicate: args.on_duplicate,
+        private: args.private,
+        restored: Default::default(),
     };
     options.check()?;
     let folders = FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
@@ -168,7 +173,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
 /// The id of the cluster, or its endpoints if it does not answer. From then on no other cluster takes bytes of this
 /// command, and all nodes of this one may.
-async fn find_cluster(app: &App) -> Result<String, Failure> {
+pub(crate) async fn find_cluster(app: &App) -> Result<String, Failure> {
     let status = match app.stale_status().await {
         Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
         status => status.unwrap_or_default(),

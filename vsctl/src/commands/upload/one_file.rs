@@ -81,7 +81,7 @@ pub(crate) async fn upload_file(
     let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
     let files = if let Input::File(_, files) = input { files.as_slice() } else { &[] };
     let sidecars = read_sidecars(files);
-    let sent = sidecars.iter().flatten().cloned().collect();
+    let sent = sidecars.iter().flatten().chain(&transfer.options.restored.sidecars).cloned().collect();
     match Box::pin(upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome)).await {
         Ok(session) => {
             outcome.failure = session_failure(&session);
@@ -212,6 +212,8 @@ fn open_resume_file(file: &FileSource, transfer: &TransferOptions) -> Option<Res
     let path = file.path.canonicalize().ok()?;
     // all options are part of the key, because another title is another upload
     let options = format!("{:?}", transfer.options.begin(String::new(), "", 0, Vec::new()));
+    // as in the records of builds without these fields
+    let options = options.replace(r#", private: false, owner: "", video: """#, "");
     let (size, modified_ns) = (file.version.size, file.version.modified_ns);
     ResumeFile::open(
         &config_file::state_dir().ok()?,

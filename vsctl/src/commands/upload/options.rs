@@ -7,6 +7,7 @@ use std::{
 };
 
 use clap::{Args, ValueEnum};
+use vs_client::json::values::non_empty;
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::{DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
@@ -120,6 +121,18 @@ pub(crate) struct VideoOptions {
     pub(crate) renditions: String,
     pub(crate) redundancy: Redundancy,
     pub(crate) on_duplicate: OnDuplicate,
+    pub(crate) private: bool,
+    /// Of a video from a backup.
+    pub(crate) restored: RestoredVideo,
+}
+
+/// What is empty is as for a new video.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RestoredVideo {
+    pub(crate) id: String,
+    pub(crate) owner: String,
+    pub(crate) file_name: String,
+    pub(crate) sidecars: Vec<v1::Sidecar>,
 }
 
 impl VideoOptions {
@@ -166,7 +179,10 @@ impl VideoOptions {
     pub(crate) fn begin(&self, upload: String, file_name: &str, size: u64, sha256: Vec<u8>) -> v1::BeginRequest {
         v1::BeginRequest {
             upload,
-            file_name: file_name.to_owned(),
+            file_name: non_empty(&self.restored.file_name).unwrap_or_else(|| file_name.to_owned()),
+            private: self.private,
+            owner: self.restored.owner.clone(),
+            video: self.restored.id.clone(),
             title: self.title_of(file_name),
             description: self.description.clone(),
             tags: self.tags.clone(),
@@ -194,6 +210,8 @@ mod tests {
             renditions: "none".to_owned(),
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
+            private: false,
+            restored: Default::default(),
         }
     }
 

@@ -154,6 +154,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         keep_original: true,
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
+        private: false,
+        restored: Default::default(),
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
     if app.dry_run {

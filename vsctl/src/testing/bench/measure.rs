@@ -199,8 +199,8 @@ impl Bench<'_> {
 
     async fn playbacks(&self, video: &str, players: u16, length: Duration) -> Result<(), Failure> {
         let player = async |nth: u16| {
-            tokio::time::sleep(length / RAMP_DIVISOR * nth.into() / players.into()).await;
-            play(&[video], &self.endpoints, length + PLAYER_GRACE).await
+            tokio::time::sleep(length / RAMP_DIVISOR * u32::from(nth) / u32::from(players)).await;
+            play(&[video], &self.endpoints, length + PLAYER_GRACE, self.app).await
         };
         let reports = self.successes(join_all((0..players).map(player)).await);
         self.record("playbacks", reports.len() as f64);

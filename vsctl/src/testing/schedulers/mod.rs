@@ -104,7 +104,8 @@ async fn real_runs(args: &CompareArgs, seconds: u32, app: &App) -> Result<Vec<Re
     let one = async |profile: &'static str, affected: usize, scheduler: Scheduler| {
         let args = [&video, "--scheduler", scheduler.as_str(), "--netem", &format!("{profile}:{affected}")];
         let began = std::time::Instant::now();
-        let report = play(&args, &cluster.endpoints(), Duration::from_secs(seconds.into()) * REAL_SLOWDOWN_MAX).await?;
+        let report =
+            play(&args, &cluster.endpoints(), Duration::from_secs(seconds.into()) * REAL_SLOWDOWN_MAX, app).await?;
         Ok(RealRow::new(profile, &report, began.elapsed()))
     };
     let pairs = args

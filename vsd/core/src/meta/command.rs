@@ -16,7 +16,9 @@ use vs_core::{
     media::index::IndexPage,
 };
 
+use super::access_command::AccessCommand;
 use super::table::{
+    accounts::VideoAccess,
     assets::SourceInfo,
     clients::ClientId,
     clock::LeaderTerm,
@@ -336,6 +338,13 @@ pub enum Command {
         name: SettingName,
     },
 
+    Access(Box<AccessCommand>),
+    /// Takes a removed node out of lists.
+    NodeHide {
+        node: NodeId,
+    },
+    /// A backup of all videos was completed.
+    BackupDone,
     /// One step of expiry and cleanup, of at most `limit` records.
     Housekeep {
         limit: u32,
@@ -350,6 +359,10 @@ impl Command {
         match self {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
+            Self::Access(_) | Self::NodeHide { .. } | Self::BackupDone => 8,
+            Self::SettingSet { name: SettingName::AuditKeep, .. }
+            | Self::SettingReset { name: SettingName::AuditKeep } => 8,
+            Self::UploadBegin(begin) if !begin.access.is_default() => 8,
             Self::EncodeRequest { .. }
             | Self::TrackBegin { .. }
             | Self::TrackRenew { .. }
@@ -404,6 +417,12 @@ impl Command {
     }
 }
 
+impl From<AccessCommand> for Command {
+    fn from(command: AccessCommand) -> Self {
+        Self::Access(Box::new(command))
+    }
+}
+
 /// What an operator can do with a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -440,4 +459,6 @@ pub struct UploadBegin {
     /// When the file was last modified, in wall time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_modified_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
+    pub access: VideoAccess,
 }

@@ -10,8 +10,10 @@ use vs_core::{
 use super::{
     kv::{KvPair, KvStore, TableError},
     table::{
+        accounts::Accounts,
         aging::ExpiryQueue,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
+        audit::Audit,
         clients::Clients,
         clock::Clocks,
         cluster::{Cluster, EndedIncarnations},
@@ -21,8 +23,11 @@ use super::{
         jobs::Jobs,
         layouts::{EpochRefCounts, Layouts},
         nodes::Nodes,
+        notes::Notes,
         parts::{IndexPages, MisplacedRows, PartBytes, Parts},
+        security::Security,
         settings::Settings,
+        tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
         videos::{ByAge, ByAsset, ByFileName, ByTitle, UploadedAgain, Videos},
@@ -51,7 +56,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 27] = [
+const TABLES: [(u8, CheckRecord); 32] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -79,6 +84,11 @@ const TABLES: [(u8, CheckRecord); 27] = [
     table_check::<Clients>(),
     table_check::<ExpiryQueue>(),
     table_check::<Events>(),
+    table_check::<Notes>(),
+    table_check::<Security>(),
+    table_check::<Accounts>(),
+    table_check::<Tokens>(),
+    table_check::<Audit>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the chunks of live assets to `on_chunk`. Returns the number of

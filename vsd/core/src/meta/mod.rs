@@ -51,7 +51,13 @@
 //! | `51` | [`table::clients`] | client | [`ClientRecord`](table::ClientRecord) |
 //! | `52` | [`table::aging`] | kind u8, since when, id | - |
 //! | `53` | [`table::events`] | sequence | [`Event`](table::Event) |
+//! | `54` | [`table::notes`] | - | hidden nodes, last backup |
+//! | `60` | [`table::security`] | - | [`SecurityRecord`](table::SecurityRecord) |
+//! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
+//! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
+//! | `63` | [`table::audit`] | inverted wall time, id | [`AuditEntry`](table::AuditEntry) |
 
+pub(crate) mod access_command;
 pub mod apply;
 pub(crate) mod command;
 pub(crate) mod compare;
@@ -65,6 +71,7 @@ pub(crate) mod table_def;
 pub(crate) mod test;
 pub(crate) mod view;
 
+pub use access_command::{AccessCommand, AccountChanges};
 pub use command::{Command, CommandEntry, JobAction, UploadBegin};
 pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};

@@ -6,7 +6,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use vs_core::{
     codec,
     hash::Hash,
-    id::{AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{AccountId, AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
 };
 
 use super::kv::{KvPair, KvStore, TableError, Txn};
@@ -138,7 +138,7 @@ macro_rules! wrapped_part {
     )*};
 }
 
-wrapped_part!(AssetId, Ballot, DirId, Epoch, Hash, JobId, NodeId, UploadId, Version, VideoId);
+wrapped_part!(AccountId, AssetId, Ballot, DirId, Epoch, Hash, JobId, NodeId, UploadId, Version, VideoId);
 
 impl KeyPart for [u8; 32] {
     fn ser_key(&self, out: &mut Vec<u8>) {

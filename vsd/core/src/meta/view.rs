@@ -3,9 +3,10 @@
 //! A view is as current and as consistent as the tables it reads. Lists are paged: at most [`PAGE_ITEMS_MAX`] items,
 //! starting after a given one.
 
+use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{AccountId, AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::Layout,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     manifest::{ManifestHead, MisplacedReplica, Part, Track},
@@ -16,7 +17,9 @@ use vs_core::{
 use super::{
     kv::{KvStore, TableError},
     table::{
+        accounts::{ACCOUNTS_MAX, AccountRecord, Accounts, VideoAccess},
         assets::{AssetIdState, AssetRecord, AssetState, Assets, Dedup, dedup_key},
+        audit::{Audit, AuditEntry},
         clients::{ClientId, ClientRecord, Clients},
         clock::{Clock, Clocks, ClusterTime},
         cluster::{Cluster, ClusterRecord, EndedIncarnations, incarnation_of},
@@ -26,8 +29,11 @@ use super::{
         jobs::{JobRecord, Jobs},
         layouts::{self, Layouts},
         nodes::{NodeRecord, Nodes},
+        notes::{Notes, OperatorNotes},
         parts::{self, IndexPages, MisplacedRows, Parts},
+        security::{Security, SecurityRecord},
         settings::{self, SettingName},
+        tokens::{TOKENS_MAX, TokenRecord, Tokens},
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadRecord, Uploads},
         videos::{self, ByFileName, ByTitle, ListPosition, UploadedAgain, VideoRecord, Videos},
@@ -45,6 +51,26 @@ pub enum VideoMatch {
     /// Up to ten candidates.
     Ambiguous(Vec<VideoRecord>),
     None,
+}
+
+impl VideoMatch {
+    /// Among these videos only.
+    #[must_use]
+    pub fn filter(self, is_kept: impl Fn(&VideoRecord) -> bool) -> Self {
+        match self {
+            Self::One(video) if is_kept(&video) => Self::One(video),
+            Self::Ambiguous(mut videos) => {
+                let may_be_more = videos.len() == CANDIDATES_MAX;
+                videos.retain(is_kept);
+                if videos.len() > 1 || may_be_more && !videos.is_empty() {
+                    Self::Ambiguous(videos)
+                } else {
+                    videos.pop().map_or(Self::None, |video| Self::One(video.into()))
+                }
+            }
+            _ => Self::None,
+        }
+    }
 }
 
 /// A setting and whether somebody set it.
@@ -385,6 +411,64 @@ impl<'a> View<'a> {
     /// Events after the one with this number; 0 for the oldest kept.
     pub fn events(&self, after: u64, limit: u32) -> Read<Vec<Event>> {
         self.list::<Events>(Some(after), limit)
+    }
+
+    /// The number of the newest event.
+    pub fn last_event(&self) -> Read<u64> {
+        Ok(counters::peek_next(self.tables, Counter::Event)? - 1)
+    }
+
+    pub fn notes(&self) -> Read<OperatorNotes> {
+        Ok(load::<Notes>(self.tables, &())?.unwrap_or_default())
+    }
+
+    /// None while the cluster has no certificate authority.
+    pub fn security(&self) -> Read<Option<SecurityRecord>> {
+        load::<Security>(self.tables, &())
+    }
+
+    /// The members that have not reached the stage of TLS.
+    pub fn nodes_behind(&self, security: &SecurityRecord) -> Read<Vec<NodeId>> {
+        let members = self.nodes(None, PAGE_ITEMS_MAX)?.into_iter().filter(|node| !node.removed).map(|node| node.id);
+        Ok(members.filter(|node| security.reached.get(node) < Some(&security.stage)).collect())
+    }
+
+    pub fn account(&self, id: AccountId) -> Read<Option<AccountRecord>> {
+        load::<Accounts>(self.tables, &id)
+    }
+
+    pub fn account_named(&self, name: &str) -> Read<Option<AccountRecord>> {
+        Ok(self.accounts()?.into_iter().find(|account| account.name.eq_ignore_ascii_case(name)))
+    }
+
+    pub fn owner(&self, of: &VideoAccess) -> Read<Option<AccountRecord>> {
+        of.owner.map_or(Ok(None), |id| self.account(id))
+    }
+
+    pub fn accounts(&self) -> Read<Vec<AccountRecord>> {
+        self.all::<Accounts>(ACCOUNTS_MAX)
+    }
+
+    pub fn token(&self, hash: Hash) -> Read<Option<TokenRecord>> {
+        load::<Tokens>(self.tables, &hash)
+    }
+
+    pub fn tokens(&self) -> Read<Vec<TokenRecord>> {
+        self.all::<Tokens>(TOKENS_MAX)
+    }
+
+    /// A page of the audit log, newest first, behind the entry with this time and id.
+    pub fn audit(&self, after: Option<(u64, Uuid)>) -> Read<Vec<AuditEntry>> {
+        self.list::<Audit>(after.map(|(wall_ms, id)| (!wall_ms, id)), PAGE_ITEMS_MAX)
+    }
+
+    /// A page of the entries that are older than `audit.keep`.
+    pub fn expired_audit(&self, now_ms: u64) -> Read<Vec<AuditEntry>> {
+        self.audit(Some((now_ms.saturating_sub(self.setting(SettingName::AuditKeep)?), Uuid::max())))
+    }
+
+    fn all<F: TableDef>(&self, limit: usize) -> Read<Vec<F::Value>> {
+        Ok(page::<F>(self.tables, &[F::TAG], None, limit)?.into_iter().map(|(_, value)| value).collect())
     }
 
     /// Visits every record of a table, with one page in memory.

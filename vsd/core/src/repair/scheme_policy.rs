@@ -89,7 +89,7 @@ pub struct DesiredScheme {
 pub struct SchemeFacts {
     pub scheme: Scheme,
     redundancy: Redundancy,
-    created_at: ClusterTime,
+    pub created_at: ClusterTime,
     no_migration_until: ClusterTime,
 }
 

@@ -7,6 +7,7 @@ use std::{
 
 use super::{
     chunk::ChunkKey,
+    cipher::{StorageKey, Tag},
     disk::{Disk, EngineConfig},
     files::Superblock,
     format::{
@@ -116,17 +117,26 @@ impl<F> ActiveSuperblock<F> {
     ) -> io::Result<FooterEntry> {
         let own = u64::from(self.superblock.number) << 32 | u64::from(self.sequences);
         let sequence = record.sequence.unwrap_or(own);
-        let header = RecordHeader {
+        let mut header = RecordHeader {
             kind: record.kind,
             key: record.key,
             payload_bytes: record.payload_bytes,
             payload_crc: record.payload_crc,
             sequence,
             durable_to: self.end,
+            tag: Tag::default(),
         };
+        let encrypted = self.superblock.key.as_ref().filter(|_| record.kind == StoredKind::Chunk).map(|key| {
+            let mut bytes = shared.pool.take(record.payload.len());
+            bytes.as_mut().copy_from_slice(record.payload);
+            header.tag = key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
+            header.payload_crc = crc32c::crc32c(bytes.as_ref());
+            bytes
+        });
+        let payload = encrypted.as_ref().map_or(record.payload, AsRef::as_ref);
         let padding = record.bytes() - RECORD_HEADER_BYTES as u64 - u64::from(record.payload_bytes);
         let padding = &PADDING[..usize::try_from(padding).expect("less than a block")];
-        let parts = [&header.encode(self.superblock.salt, end)[..], record.payload, padding];
+        let parts = [&header.encode(self.superblock.salt, end)[..], payload, padding];
         self.append(shared, &parts, record.bytes(), end)?;
         self.sequences += u32::from(record.sequence.is_none());
         Ok(FooterEntry {
@@ -244,10 +254,13 @@ pub(crate) fn create_spare<D: Disk>(
     }
     let (disk, name, salt) = (&shared.disk, file_name(number), config.salt(number));
     let file = disk.create(&name)?;
-    let header = FileHeader { number, dir: config.dir, salt }.encode().repeat(FILE_HEADER_COPIES);
+    let key = config.keys.current().cloned();
+    let header = FileHeader { number, dir: config.dir, salt, key: key.as_ref().map(StorageKey::id) }
+        .encode()
+        .repeat(FILE_HEADER_COPIES);
     let written = disk.write_at(&file, &[&header], 0);
     let spare =
-        written.and_then(|()| SpareSuperblock::new(shared, Arc::new(Superblock { number, file, salt }), config));
+        written.and_then(|()| SpareSuperblock::new(shared, Arc::new(Superblock { number, file, salt, key }), config));
     // it is empty; if it cannot be removed now, the next open does it
     if spare.is_ok() || disk.remove(&name).is_err() {
         *next_number += 1;

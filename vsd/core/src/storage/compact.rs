@@ -52,7 +52,7 @@ pub struct MoveBatch {
 
 impl<D: Disk> Compaction<D> {
     /// Selects the superblock with the most garbage, if that is at least `garbage_percent_min` of its disk space.
-    /// Ignores those in `skip`. Reads footers, so this may take long.
+    /// One that lacks the current key is rewritten in any case. Ignores those in `skip`. Reads footers, so this may take long.
     ///
     /// # Errors
     /// When the disk does not report the size of a file.
@@ -61,6 +61,7 @@ impl<D: Disk> Compaction<D> {
             return Ok(None);
         }
         let is_garbage = |garbage: u64, of: u64| garbage * 100 >= of * u64::from(garbage_percent_min) && garbage > 0;
+        let has_old_key = |held: &SuperblockEntry<D::File>| !reader.0.keys.is_current(held.superblock.key.as_ref());
         let state = reader.0.state();
         let was_needed = |held: &SuperblockEntry<D::File>| {
             let now = (state.files.changes, held.stats.live_bytes);
@@ -73,14 +74,14 @@ impl<D: Disk> Compaction<D> {
         for held in sealed.into_iter().filter(|held| !skip.contains(&held.superblock.number)) {
             let allocated = reader.0.disk.allocated_bytes(&held.superblock.file)?;
             let garbage = allocated.saturating_sub(held.stats.live_bytes);
-            if is_garbage(garbage, allocated) {
+            if is_garbage(garbage, allocated) || has_old_key(&held) {
                 candidates.push((garbage * 1000 / allocated.max(1), allocated, held));
             }
         }
         candidates.sort_by_key(|(permille, ..)| std::cmp::Reverse(*permille));
         for (_, allocated, held) in candidates {
             let Some(plan) = Self::of(reader, &held) else { continue };
-            if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated) {
+            if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated) && !has_old_key(&held) {
                 reader.0.state_mut().files.mark_not_worth_compacting(plan.superblock.number, garbage_percent_min);
             } else if let Some(plan) = plan.fitted(reader) {
                 return Ok(Some(plan));
@@ -155,6 +156,7 @@ impl<D: Disk> Compaction<D> {
             batch.read_bytes += bytes;
             match reader.0.read(&entry.key, entry.location, &self.superblock) {
                 Ok((payload, payload_crc)) => {
+                    let payload_crc = payload_crc.unwrap_or_else(|| crc32c::crc32c(&payload));
                     batch.moves.push(WriteOp::Move(Move { entry, payload, payload_crc }));
                 }
                 Err(error) if is_live() => {

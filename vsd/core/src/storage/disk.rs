@@ -5,7 +5,10 @@ use std::{fmt::Debug, io};
 
 use vs_core::{hash::Hash, id::DirId, limit::DISK_FULL_PERCENT};
 
-use super::format::{BLOCK_BYTES, SUPERBLOCK_BYTES_MAX, Salt};
+use super::{
+    cipher::KeyRing,
+    format::{BLOCK_BYTES, SUPERBLOCK_BYTES_MAX, Salt},
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskSpace {
@@ -82,6 +85,8 @@ pub struct EngineConfig {
     pub superblock_bytes_max: u64,
     /// Blocks for deletes on a full disk. Chunks are accepted only while all of them are allocated.
     pub reserve_bytes: u64,
+    /// Compaction rewrites superblocks that do not have the current key.
+    pub keys: KeyRing,
 }
 
 impl EngineConfig {
@@ -94,6 +99,7 @@ impl EngineConfig {
             full_percent: DISK_FULL_PERCENT,
             superblock_bytes_max: SUPERBLOCK_BYTES_MAX,
             reserve_bytes: RESERVE_BYTES,
+            keys: KeyRing::default(),
         }
     }
 

@@ -70,7 +70,7 @@ impl<D: Disk> Engine<D> {
     pub fn open(disk: D, config: EngineConfig) -> Result<(Self, RecoveryReport), OpenError> {
         let config =
             EngineConfig { superblock_bytes_max: config.superblock_bytes_max.min(SUPERBLOCK_BYTES_MAX), ..config };
-        let shared = Arc::new(EngineShared::new(disk));
+        let shared = Arc::new(EngineShared::new(disk, config.keys.clone()));
         let RecoveredState { next_number, empty, unsealed, is_dir_synced, recovery } =
             recovery::recover(&shared, &config)?;
         let spare = empty.and_then(|superblock| SpareSuperblock::new(&shared, superblock, &config).ok());

@@ -6,6 +6,7 @@ use std::{
 };
 
 use super::{
+    cipher::StorageKey,
     disk::Disk,
     format::{Salt, record_bytes},
     index::{IndexEntry, PackedLocation},
@@ -16,6 +17,8 @@ pub(crate) struct Superblock<F> {
     pub(crate) number: u32,
     pub(crate) file: F,
     pub(crate) salt: Salt,
+    /// None if payloads are plain.
+    pub(crate) key: Option<StorageKey>,
 }
 
 /// Statistics of a superblock, updated with every change of the index.

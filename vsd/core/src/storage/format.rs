@@ -1,5 +1,5 @@
-//! Bytes of a superblock, format version 1. Integers are little-endian; reserved bytes are written as zero and ignored
-//! when read.
+//! Bytes of a superblock, format version 1, or 2 if its payloads are encrypted. Integers are little-endian; reserved bytes
+//! are written as zero and ignored when read.
 //!
 //! A superblock is the file `NNNNNNNN.vsb` (its number in decimal) of at most 1 GiB:
 //!
@@ -23,7 +23,8 @@
 //! | 12 | 4 | number of the superblock |
 //! | 16 | 8 | id of the chunk directory |
 //! | 24 | 16 | salt, random |
-//! | 40 | 4052 | reserved |
+//! | 40 | 8 | version 2: id of the key |
+//! | 48 | 4044 | reserved |
 //! | 4092 | 4 | CRC-32C of the bytes before |
 //!
 //! Record: header of 128 bytes, then the payload. The CRC starts from the file's salt and the record's offset: a
@@ -36,12 +37,13 @@
 //! | 4 | 1 | kind: 1 chunk, 2 tombstone (no payload) |
 //! | 5 | 3 | reserved |
 //! | 8 | 4 | payload length |
-//! | 12 | 4 | CRC-32C of the payload |
+//! | 12 | 4 | CRC-32C of the payload as it is stored |
 //! | 16 | 8 | asset |
-//! | 24 | 32 | SHA-256 of the payload: the chunk's name |
+//! | 24 | 32 | SHA-256 of the plain payload: the chunk's name |
 //! | 56 | 8 | sequence: superblock number it was first written to in the high half, a count in the low half; compaction keeps it |
 //! | 64 | 8 | `durable_to`: this file was known to be synced up to here when the record was written |
-//! | 72 | 52 | reserved |
+//! | 72 | 16 | version 2: tag of AES-256-GCM |
+//! | 88 | 36 | reserved |
 //! | 124 | 4 | CRC-32C of salt, offset and the bytes before |
 //!
 //! Footer: entries of 64 bytes sorted by (hash, asset, sequence), zeros up to the last 64 bytes of a block, trailer.
@@ -73,11 +75,15 @@ use vs_core::{
     limit::CHUNK_BYTES_MAX,
 };
 
-use super::chunk::ChunkKey;
+use super::{
+    chunk::ChunkKey,
+    cipher::{KeyId, TAG_BYTES, Tag},
+};
 use crate::mutants::injected;
 
-/// The version that this release writes, and the newest that it reads.
-pub const FORMAT_VERSION: u32 = 1;
+/// The newest version that this release reads. It writes it only for encrypted superblocks.
+pub const FORMAT_VERSION: u32 = 2;
+const PLAIN_VERSION: u32 = 1;
 pub const SUPERBLOCK_BYTES_MAX: u64 = 1 << 30;
 /// Records and footers start at multiples of this.
 pub(crate) const BLOCK_BYTES: u64 = 4096;
@@ -99,8 +105,8 @@ const _: () = assert!(RECORDS_START.is_multiple_of(BLOCK_BYTES));
 const _: () =
     assert!(BLOCK_BYTES.is_multiple_of(RECORD_HEADER_BYTES as u64), "a header never crosses a 512-byte sector");
 const _: () = assert!(BLOCK_BYTES.is_multiple_of(ENTRY_BYTES as u64) && TRAILER_BYTES == ENTRY_BYTES);
-const _: () = assert!(40 + 4052 + CRC_BYTES == FILE_HEADER_BYTES);
-const _: () = assert!(72 + 52 + CRC_BYTES == RECORD_HEADER_BYTES);
+const _: () = assert!(48 + 4044 + CRC_BYTES == FILE_HEADER_BYTES);
+const _: () = assert!(72 + TAG_BYTES + 36 + CRC_BYTES == RECORD_HEADER_BYTES);
 const _: () = assert!(57 + 7 == ENTRY_BYTES);
 const _: () = assert!(36 + 24 + CRC_BYTES == TRAILER_BYTES);
 const _: () = assert!(SUPERBLOCK_BYTES_MAX / BLOCK_BYTES <= 1 << 18, "the index keeps 18 bits of a block");
@@ -111,6 +117,11 @@ const _: () = assert!(CHUNK_BYTES_MAX < 1 << 22, "the index keeps 22 bits of a l
 pub(crate) struct Salt(pub(crate) [u8; 16]);
 
 impl Salt {
+    /// What a chunk is encrypted under in the file with this salt.
+    pub(crate) fn name_of(self, key: &ChunkKey) -> Vec<u8> {
+        [&b"chunk"[..], &self.0, &key.hash.0].concat()
+    }
+
     pub(crate) fn crc(self, offset: u64, bytes: &[u8]) -> u32 {
         let seed = crc32c::crc32c_append(crc32c::crc32c(&self.0), &offset.to_le_bytes());
         crc32c::crc32c_append(seed, bytes)
@@ -146,6 +157,8 @@ pub(crate) struct FileHeader {
     pub(crate) number: u32,
     pub(crate) dir: DirId,
     pub(crate) salt: Salt,
+    /// None if payloads are plain.
+    pub(crate) key: Option<KeyId>,
 }
 
 /// The result of reading a file header.
@@ -157,14 +170,19 @@ pub(crate) enum FileHeaderCheck {
     Damaged,
 }
 
+pub(crate) fn format_version(key: Option<KeyId>) -> u32 {
+    if key.is_some() { FORMAT_VERSION } else { PLAIN_VERSION }
+}
+
 impl FileHeader {
     pub(crate) fn encode(&self) -> [u8; FILE_HEADER_BYTES] {
         let mut out = [0; FILE_HEADER_BYTES];
         out[..8].copy_from_slice(&FILE_MAGIC);
-        out[8..12].copy_from_slice(&FORMAT_VERSION.to_le_bytes());
+        out[8..12].copy_from_slice(&format_version(self.key).to_le_bytes());
         out[12..16].copy_from_slice(&self.number.to_le_bytes());
         out[16..24].copy_from_slice(&self.dir.0.to_le_bytes());
         out[24..40].copy_from_slice(&self.salt.0);
+        out[40..48].copy_from_slice(&self.key.map_or([0; 8], |key| key.0));
         let crc = crc32c::crc32c(&out[..FILE_HEADER_BYTES - CRC_BYTES]);
         out[FILE_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
@@ -176,10 +194,11 @@ impl FileHeader {
             return FileHeaderCheck::Damaged;
         }
         match u32_at(bytes, 8) {
-            FORMAT_VERSION => FileHeaderCheck::Valid(Self {
+            version @ (PLAIN_VERSION | FORMAT_VERSION) => FileHeaderCheck::Valid(Self {
                 number: u32_at(bytes, 12),
                 dir: DirId(u64_at(bytes, 16)),
                 salt: Salt(array_at(bytes, 24)),
+                key: (version == FORMAT_VERSION).then(|| KeyId(array_at(bytes, 40))),
             }),
             version => FileHeaderCheck::Newer(version),
         }
@@ -212,6 +231,8 @@ pub(crate) struct RecordHeader {
     pub(crate) payload_crc: u32,
     pub(crate) sequence: u64,
     pub(crate) durable_to: u64,
+    /// Zeros in a plain file.
+    pub(crate) tag: Tag,
 }
 
 impl RecordHeader {
@@ -225,6 +246,7 @@ impl RecordHeader {
         out[24..56].copy_from_slice(&self.key.hash.0);
         out[56..64].copy_from_slice(&self.sequence.to_le_bytes());
         out[64..72].copy_from_slice(&self.durable_to.to_le_bytes());
+        out[72..88].copy_from_slice(&self.tag);
         let crc = salt.crc(offset, &out[..RECORD_HEADER_BYTES - CRC_BYTES]);
         out[RECORD_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
@@ -244,6 +266,7 @@ impl RecordHeader {
             payload_crc: u32_at(bytes, 12),
             sequence: u64_at(bytes, 56),
             durable_to: u64_at(bytes, 64),
+            tag: array_at(bytes, 72),
         })
     }
 
@@ -406,7 +429,15 @@ mod tests {
 
     fn record(kind: StoredKind, payload_bytes: u32) -> RecordHeader {
         let key = ChunkKey { hash: Hash::of(b"x"), asset: AssetId(3) };
-        RecordHeader { kind, key, payload_bytes, payload_crc: 5, sequence: 9, durable_to: 8192 }
+        RecordHeader {
+            kind,
+            key,
+            payload_bytes,
+            payload_crc: 5,
+            sequence: 9,
+            durable_to: 8192,
+            tag: Default::default(),
+        }
     }
 
     #[test]
@@ -429,14 +460,14 @@ mod tests {
 
     #[test]
     fn newer_format_is_not_reported_as_damage() {
-        let header = FileHeader { number: 1, dir: DirId(2), salt: SALT };
+        let header = FileHeader { number: 1, dir: DirId(2), salt: SALT, key: None };
         let mut bytes = header.encode();
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Valid(header));
-        bytes[8] = 2;
+        bytes[8] = 3;
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Damaged);
         let crc = crc32c::crc32c(&bytes[..4092]);
         bytes[4092..].copy_from_slice(&crc.to_le_bytes());
-        assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Newer(2));
+        assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Newer(3));
     }
 
     #[test]

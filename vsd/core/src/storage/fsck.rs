@@ -14,25 +14,27 @@ use vs_core::id::DirId;
 
 use super::{
     chunk::ChunkKey,
+    cipher::KeyRing,
     disk::{Disk, EngineConfig},
     format::{
         FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name,
         record_bytes,
     },
     index::IndexEntry,
-    inspect::{InspectError, OpenSuperblock, matches_hash, open_by_number, superblock_numbers},
+    inspect::{InspectError, OpenSuperblock, open_by_number, superblock_numbers},
     reader::EngineShared,
     recovery::{self, OpenError, RecoveryFinding, RecoveryReport, is_superseded, may_be_empty, newest_of_each},
     scan::{Footer, Scan, ScannedBlock, walk_records},
 };
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct CheckOptions {
     pub dir: DirId,
     /// An earlier fsync failed, so only what is known to be durable counts as stored.
     pub failed_fsync: bool,
     /// Whether every payload is read from the device, or only the headers of sealed records.
     pub reads_payloads: bool,
+    pub keys: KeyRing,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -249,7 +251,7 @@ impl<D: Disk> Checker<'_, D> {
 
     fn file(&mut self, superblock: u32, may_be_empty: bool) {
         self.checked.superblocks += 1;
-        let file = match open_by_number(self.disk, superblock) {
+        let mut file = match open_by_number(self.disk, superblock) {
             Ok(file) => file,
             Err(why) => return self.not_opened(superblock, &why, may_be_empty),
         };
@@ -260,6 +262,10 @@ impl<D: Disk> Checker<'_, D> {
         }
         if file.number != superblock {
             return self.add_issue(SuperblockIssue::WrongNumber { superblock, found: file.number });
+        }
+        match file.key_id.map(|id| self.check.keys.get(id)).transpose() {
+            Ok(key) => file.key = key,
+            Err(missing) => self.add_issue(SuperblockIssue::Unreadable { superblock, why: missing.to_string() }),
         }
         if file.damaged_copy.is_some() {
             self.add_issue(SuperblockIssue::DamagedHeaderCopy { superblock });
@@ -387,7 +393,7 @@ impl<D: Disk> Checker<'_, D> {
         let (mut scan, mut sound) = (Scan::default(), HashMap::new());
         let hashed = self.check.reads_payloads;
         let complete = walk_records(self.disk, &file.file, file.salt, RECORDS_START, end, |offset, seen| match seen {
-            ScannedBlock::Record(header, payload) if hashed && !matches_hash(header, payload) => {
+            ScannedBlock::Record(header, payload) if hashed && file.has_wrong_hash(header, payload) => {
                 scan.add(offset, &ScannedBlock::BadPayload(header, Some(payload)));
             }
             seen => {
@@ -473,12 +479,12 @@ pub fn fix<D: Disk>(disk: D, config: &EngineConfig) -> Result<RecoveryReport, Op
             disk.sync(&file.file).and_then(|()| disk.drop_cache(&file.file, 0, file.file_bytes)).map_err(io(&name))?;
         }
         if let Some(copy) = file.damaged_copy {
-            let header = FileHeader { number, dir: file.dir, salt: file.salt }.encode();
+            let header = FileHeader { number, dir: file.dir, salt: file.salt, key: file.key_id }.encode();
             let written = disk.write_at(&file.file, &[&header], (copy * FILE_HEADER_BYTES) as u64);
             written.and_then(|()| disk.sync(&file.file)).map_err(io(&name))?;
         }
     }
-    let shared = EngineShared::new(disk);
+    let shared = EngineShared::new(disk, config.keys.clone());
     let recovered = recovery::recover(&shared, &EngineConfig { failed_fsync: false, ..config.clone() })?;
     shared.sync_dir().map_err(io("."))?;
     match shared.read_only_reason() {

@@ -10,11 +10,12 @@ use vs_core::{hash::Hash, id::DirId};
 
 use super::{
     chunk::ChunkKey,
+    cipher::{KeyId, StorageKey},
     disk::Disk,
     format::{
         BLOCK_BYTES, FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FileHeaderCheck, FooterEntry, RECORD_HEADER_BYTES,
         RECORDS_START, RecordHeader, SUPERBLOCK_BYTES_MAX, Salt, StoredKind, TRAILER_BYTES, Trailer, file_name,
-        file_number, footer_bytes, record_bytes,
+        file_number, footer_bytes, format_version, record_bytes,
     },
     scan::{Footer, Scan, ScannedBlock, footer, walk_records},
 };
@@ -42,6 +43,10 @@ pub struct OpenSuperblock<F> {
     pub damaged_copy: Option<usize>,
     pub(crate) file: F,
     pub(crate) salt: Salt,
+    /// None if payloads are plain.
+    pub key_id: Option<KeyId>,
+    /// Set by who checks encrypted payloads.
+    pub(crate) key: Option<StorageKey>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,6 +75,8 @@ pub enum RecordKind {
 pub enum PayloadStatus {
     /// CRC-32C and SHA-256 match the header. Also for a tombstone.
     Good,
+    /// The CRC-32C matches. It was not decrypted, which `vsd fsck --deep` does.
+    Encrypted,
     /// The CRC-32C differs.
     BadCrc,
     /// The CRC-32C matches, but the SHA-256 differs.
@@ -152,8 +159,8 @@ pub fn open_superblock<D: Disk>(disk: &D, name: &str) -> Result<OpenSuperblock<D
         }
     }
     match (sound, unread) {
-        (Some(FileHeader { number, dir, salt }), _) => {
-            Ok(OpenSuperblock { number, dir, file_bytes, damaged_copy, file, salt })
+        (Some(FileHeader { number, dir, salt, key }), _) => {
+            Ok(OpenSuperblock { number, dir, file_bytes, damaged_copy, file, salt, key_id: key, key: None })
         }
         (None, Some(error)) => Err(error.into()),
         (None, None) if file_bytes == 0 => Err(InspectError::Empty),
@@ -254,7 +261,12 @@ impl<F: Send + Sync> OpenSuperblock<F> {
 
     fn record(&self, offset: u64, seen: &ScannedBlock<'_>) -> Option<RecordInfo> {
         let (header, payload) = match seen {
-            ScannedBlock::Record(header, payload) if matches_hash(header, payload) => (header, PayloadStatus::Good),
+            ScannedBlock::Record(header, _) if self.key_id.is_some() && header.kind == StoredKind::Chunk => {
+                (header, PayloadStatus::Encrypted)
+            }
+            ScannedBlock::Record(header, payload) if !self.has_wrong_hash(header, payload) => {
+                (header, PayloadStatus::Good)
+            }
             ScannedBlock::Record(header, _) => (header, PayloadStatus::BadHash),
             ScannedBlock::BadPayload(header, Some(payload)) if is_punched(payload) => (header, PayloadStatus::Punched),
             ScannedBlock::BadPayload(header, Some(_)) => (header, PayloadStatus::BadCrc),
@@ -275,11 +287,24 @@ impl<F: Send + Sync> OpenSuperblock<F> {
             payload,
         })
     }
-}
 
-/// Whether the payload has the chunk's hash. A tombstone has no payload.
-pub(crate) fn matches_hash(header: &RecordHeader, payload: &[u8]) -> bool {
-    header.kind == StoredKind::Tombstone || Hash::of(payload) == header.key.hash
+    #[must_use]
+    pub fn format(&self) -> u32 {
+        format_version(self.key_id)
+    }
+
+    /// Whether the payload is known not to be the chunk. Without its key, that is not known of an encrypted one.
+    pub(crate) fn has_wrong_hash(&self, header: &RecordHeader, payload: &[u8]) -> bool {
+        match &self.key {
+            _ if header.kind == StoredKind::Tombstone => false,
+            None => self.key_id.is_none() && Hash::of(payload) != header.key.hash,
+            Some(key) => {
+                let mut plain = payload.to_vec();
+                !key.decrypt(&self.salt.name_of(&header.key), header.tag, &mut plain)
+                    || Hash::of(&plain) != header.key.hash
+            }
+        }
+    }
 }
 
 /// Whether all of the payload after the header's block is zero.

@@ -17,6 +17,7 @@
 
 pub(crate) mod active_superblock;
 pub(crate) mod chunk;
+pub mod cipher;
 pub(crate) mod compact;
 pub mod directories;
 pub(crate) mod disk;

@@ -15,6 +15,7 @@ use vs_core::hash::Hash;
 
 use super::{
     chunk::ChunkKey,
+    cipher::KeyRing,
     disk::{Disk, DiskSpace},
     files::{Superblock, SuperblockInfo, SuperblockSet},
     format::{RECORD_HEADER_BYTES, RecordHeader, Salt, file_name, record_bytes},
@@ -79,11 +80,12 @@ pub(crate) struct EngineShared<D: Disk> {
     /// Chunks with a failed delete. Its tombstone may be on disk anyway, so they are safe only when they are written
     /// again.
     suspect: Mutex<HashSet<ChunkKey>>,
-    pool: Arc<BufferPool>,
+    pub(crate) pool: Arc<BufferPool>,
+    pub(crate) keys: KeyRing,
 }
 
 impl<D: Disk> EngineShared<D> {
-    pub(crate) fn new(disk: D) -> Self {
+    pub(crate) fn new(disk: D, keys: KeyRing) -> Self {
         let state = EngineState { index: Index::default(), files: SuperblockSet::default() };
         Self {
             disk,
@@ -94,6 +96,7 @@ impl<D: Disk> EngineShared<D> {
             damaged: Mutex::default(),
             suspect: Mutex::default(),
             pool: Arc::default(),
+            keys,
         }
     }
 
@@ -179,19 +182,30 @@ impl<D: Disk> EngineShared<D> {
         }
     }
 
-    /// The checked payload of a record, and its CRC. Header and payload are read at once.
+    /// The checked plain payload of a record, and its CRC unless it was encrypted. Header and payload are read at once.
     pub(crate) fn read(
         &self,
         key: &ChunkKey,
         place: PackedLocation,
         superblock: &Superblock<D::File>,
-    ) -> Result<(Bytes, u32), ChunkReadError> {
+    ) -> Result<(Bytes, Option<u32>), ChunkReadError> {
         let corrupt = || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
         let mut record = self.pool.take(RECORD_HEADER_BYTES + place.payload_bytes() as usize);
         match self.disk.read_at(&superblock.file, record.as_mut(), place.offset()) {
             Ok(()) => {
-                let crc = crc_of_record(record.as_ref(), key, place, superblock.salt).ok_or_else(corrupt)?;
-                Ok((record.freeze().slice(RECORD_HEADER_BYTES..), crc))
+                let header = checked_header(record.as_ref(), key, place, superblock.salt).ok_or_else(corrupt)?;
+                let payload = &mut record.as_mut()[RECORD_HEADER_BYTES..];
+                if superblock
+                    .key
+                    .as_ref()
+                    .is_some_and(|cipher| !cipher.decrypt(&superblock.salt.name_of(key), header.tag, payload))
+                {
+                    return Err(corrupt());
+                }
+                Ok((
+                    record.freeze().slice(RECORD_HEADER_BYTES..),
+                    superblock.key.is_none().then_some(header.payload_crc),
+                ))
             }
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Err(corrupt()),
             Err(error) => Err(ChunkReadError::Io(error)),
@@ -199,14 +213,14 @@ impl<D: Disk> EngineShared<D> {
     }
 }
 
-/// The CRC of the payload, if these bytes are the record of `key` at `place`.
-fn crc_of_record(record: &[u8], key: &ChunkKey, place: PackedLocation, salt: Salt) -> Option<u32> {
+/// The header, if these bytes are the record of `key` at `place`.
+fn checked_header(record: &[u8], key: &ChunkKey, place: PackedLocation, salt: Salt) -> Option<RecordHeader> {
     let (header, payload) = record.split_first_chunk()?;
     let header = RecordHeader::decode(header, salt, place.offset())?;
     let is_valid = header.key == *key
         && header.payload_bytes == place.payload_bytes()
         && (header.payload_crc == crc32c::crc32c(payload) || injected!(ReadWithoutCrc));
-    is_valid.then_some(header.payload_crc)
+    is_valid.then_some(header)
 }
 
 /// Why a chunk cannot be read.
@@ -254,6 +268,8 @@ pub struct Stats {
     /// Payload bytes of those chunks.
     pub chunk_bytes: u64,
     pub superblocks: u64,
+    /// Those that compaction has yet to write with the current key, or with none.
+    pub superblocks_to_reencrypt: u64,
     /// Length of all superblock files, with holes.
     pub file_bytes: u64,
     /// Bytes that recovery found damaged, as recorded in the files.
@@ -428,6 +444,11 @@ impl<D: Disk> EngineReader<D> {
             chunks: state.index.chunks(),
             chunk_bytes: state.index.payload_bytes(),
             superblocks: state.files.iter().count() as u64,
+            superblocks_to_reencrypt: state
+                .files
+                .iter()
+                .filter(|held| !self.0.keys.is_current(held.superblock.key.as_ref()))
+                .count() as u64,
             file_bytes: state.files.sum(|stats| stats.file_bytes),
             quarantined_bytes: state.files.sum(|stats| stats.quarantined_bytes),
             damaged,

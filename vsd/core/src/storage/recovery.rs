@@ -11,6 +11,7 @@ use vs_core::id::DirId;
 use super::{
     active_superblock::ActiveSuperblock,
     chunk::ChunkKey,
+    cipher::MissingKey,
     disk::{Disk, EngineConfig},
     files::{Superblock, SuperblockStats},
     format::{
@@ -33,6 +34,8 @@ pub enum OpenError {
     /// The configuration points to the wrong disk.
     #[error("{file} belongs to data directory {found}, not to {expected}")]
     OtherDirectory { file: String, found: DirId, expected: DirId },
+    #[error("{file}: {source}")]
+    Key { file: String, source: MissingKey },
     #[error("{file}: {source}")]
     Io { file: String, source: io::Error },
 }
@@ -155,7 +158,10 @@ pub(crate) fn recover<D: Disk>(
         };
         if file_bytes > RECORDS_START {
             found.read(shared, superblock, file_bytes);
-        } else if Some(&number) == numbers.last() && are_header_copies_sound(&shared.disk, &superblock.file) {
+        } else if Some(&number) == numbers.last()
+            && config.keys.is_current(superblock.key.as_ref())
+            && are_header_copies_sound(&shared.disk, &superblock.file)
+        {
             empty = Some(superblock);
         } else {
             if !may_be_empty(&numbers, number) {
@@ -224,7 +230,12 @@ fn open_file<D: Disk>(
             Err(OpenError::OtherDirectory { file: name, found: header.dir, expected: config.dir })
         }
         FileHeaderCheck::Valid(header) if header.number == number => {
-            Ok(Some((Arc::new(Superblock { number, file, salt: header.salt }), file_bytes)))
+            let key = header
+                .key
+                .map(|id| config.keys.get(id))
+                .transpose()
+                .map_err(|source| OpenError::Key { file: name, source })?;
+            Ok(Some((Arc::new(Superblock { number, file, salt: header.salt, key }), file_bytes)))
         }
         // a crash during its creation, because the header is synced before the first record is written
         FileHeaderCheck::Damaged if file_bytes <= RECORDS_START => {

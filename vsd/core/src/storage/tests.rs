@@ -12,10 +12,12 @@ use vs_core::id::DirId;
 
 use super::{
     chunk::{ChunkKey, InvalidChunk, VerifiedChunk},
+    cipher::{KeyRing, StorageKey},
     compact::Compaction,
     disk::EngineConfig,
     engine::Engine,
     format::{FileHeader, RECORDS_START, RecordHeader, Salt, StoredKind, file_name},
+    fsck::{CheckOptions, check},
     op::{Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome},
     reader::ChunkReadError,
     recovery::{OpenError, RecoveryFinding, RecoveryReport},
@@ -257,21 +259,22 @@ fn foreign_directory_is_rejected() {
     assert!(matches!(other, Err(OpenError::OtherDirectory { found: DIR, expected: DirId(8), .. })));
 
     let mut newer = disk.files()[&file_name(1)].clone();
-    newer[8] = 2;
+    newer[8] = 3;
     let crc = crc32c::crc32c(&newer[..4092]).to_le_bytes();
     newer[4092..4096].copy_from_slice(&crc);
     disk.insert_file(&file_name(2), &newer);
     let refused = Engine::open(disk, EngineConfig::new(DIR, [5; 32])).map(drop);
-    assert!(matches!(refused, Err(OpenError::Newer { version: 2, .. })));
+    assert!(matches!(refused, Err(OpenError::Newer { version: 3, .. })));
 }
 
 /// A superblock with these records: key, sequence, and payload or tombstone.
 fn forge(number: u32, records: &[(ChunkKey, u64, Option<&[u8]>)]) -> Vec<u8> {
     let salt = Salt([9; 16]);
-    let mut file = FileHeader { number, dir: DIR, salt }.encode().repeat(2);
+    let mut file = FileHeader { number, dir: DIR, salt, key: None }.encode().repeat(2);
     for &(key, sequence, payload) in records {
         let bytes = payload.unwrap_or_default();
         let header = RecordHeader {
+            tag: Default::default(),
             kind: if payload.is_some() { StoredKind::Chunk } else { StoredKind::Tombstone },
             key,
             payload_bytes: u32::try_from(bytes.len()).expect("small"),
@@ -337,6 +340,60 @@ fn format_version_1_still_opens() {
     let held: Vec<u8> = (1..=4).filter(|&name| holds(&engine, name)).collect();
     assert_eq!(held, [1, 3]);
     assert_eq!(engine.reader().stats().chunks, 2);
+}
+
+fn keys(names: &[u8]) -> KeyRing {
+    KeyRing::new(names.iter().map(|name| StorageKey::new(&[*name; 32])).collect())
+}
+
+fn open_with(disk: &SimDisk, keys: KeyRing) -> Result<Engine<SimDisk>, OpenError> {
+    Engine::open(disk.clone(), EngineConfig { keys, ..EngineConfig::new(DIR, [5; 32]) }).map(|(engine, _)| engine)
+}
+
+#[test]
+fn format_version_2_still_opens() {
+    let disk = SimDisk::new();
+    disk.insert_file("00000001.vsb", include_bytes!("../../tests/golden/superblock-v2/00000001.vsb"));
+    assert!(matches!(open_with(&disk, keys(&[2])), Err(OpenError::Key { .. })));
+    let engine = open_with(&disk, keys(&[1])).expect("opens");
+    assert!(holds(&engine, 1) && !holds(&engine, 2));
+}
+
+#[test]
+fn compaction_rewrites_everything_with_the_current_key() {
+    let disk = stored(&[1, 2]);
+    let has_plain_bytes = || disk.files().values().any(|file| file.windows(64).any(|bytes| bytes == [1; 64]));
+    let steps = [(keys(&[1]), keys(&[1])), (keys(&[1, 2]), keys(&[2])), (keys(&[2]).for_reading_only(), keys(&[]))];
+    for (during, after) in steps {
+        let mut engine = open_with(&disk, during.clone()).expect("opens");
+        assert!(engine.reader().stats().superblocks_to_reencrypt > 0);
+        compact(&mut engine);
+        assert_eq!(
+            (engine.reader().stats().superblocks_to_reencrypt, has_plain_bytes()),
+            (0, during.current().is_none())
+        );
+        engine.close();
+        let engine = open_with(&disk, after).expect("no file needs the key from before");
+        assert!(holds(&engine, 1) && holds(&engine, 2));
+    }
+}
+
+#[test]
+fn an_encrypted_payload_is_refused_when_it_is_changed_together_with_its_crcs() {
+    let disk = SimDisk::new();
+    let mut engine = open_with(&disk, keys(&[1])).expect("opens");
+    write(&mut engine, &[put(1), put(2)]);
+    engine.close();
+    let (mut file, salt) = (disk.files()[&file_name(1)].clone(), EngineConfig::new(DIR, [5; 32]).salt(1));
+    let (header, payload) = file[record(0)..].split_first_chunk_mut().expect("a record");
+    payload[5] ^= 1;
+    let known = RecordHeader::decode(header, salt, RECORDS_START).expect("valid");
+    *header = RecordHeader { payload_crc: crc32c::crc32c(&payload[..10_000]), ..known }.encode(salt, RECORDS_START);
+    disk.insert_file(&file_name(1), &file);
+    let deep = CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true, keys: keys(&[1]) };
+    assert_eq!(check(&disk, deep, &mut |_| {}).expect("readable").flaws.len(), 1);
+    let engine = open_with(&disk, keys(&[1])).expect("opens");
+    assert!(matches!(engine.reader().get(&put(1).key()), Err(ChunkReadError::Corrupt { .. })) && holds(&engine, 2));
 }
 
 fn delete(engine: &mut Engine<SimDisk>, name: u8) -> Result<WriteOutcome, WriteError> {

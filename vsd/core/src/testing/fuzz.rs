@@ -43,7 +43,7 @@ const PLACE_BYTES: usize = 24;
 const CRC_BYTES: usize = 4;
 /// Reserved bytes of each structure.
 const HEADER_RESERVED: std::ops::Range<usize> = 40..FILE_HEADER_BYTES - CRC_BYTES;
-const RECORD_RESERVED: [std::ops::Range<usize>; 2] = [5..8, 72..RECORD_HEADER_BYTES - CRC_BYTES];
+const RECORD_RESERVED: [std::ops::Range<usize>; 2] = [5..8, 88..RECORD_HEADER_BYTES - CRC_BYTES];
 const ENTRY_RESERVED: std::ops::Range<usize> = 57..ENTRY_BYTES;
 const TRAILER_RESERVED: std::ops::Range<usize> = 36..TRAILER_BYTES - CRC_BYTES;
 /// The number of the fuzzed file.
@@ -116,12 +116,20 @@ impl Decoder {
 }
 
 fn file_header(number: u32) -> FileHeader {
-    FileHeader { number, dir: DIR, salt: SALT }
+    FileHeader { number, dir: DIR, salt: SALT, key: None }
 }
 
 fn record(kind: StoredKind, name: u8, payload_bytes: u32) -> RecordHeader {
     let key = ChunkKey { hash: Hash::of(&[name]), asset: AssetId(u64::from(name)) };
-    RecordHeader { kind, key, payload_bytes, payload_crc: 5, sequence: 1 << 32 | u64::from(name), durable_to: 8192 }
+    RecordHeader {
+        kind,
+        key,
+        payload_bytes,
+        payload_crc: 5,
+        sequence: 1 << 32 | u64::from(name),
+        durable_to: 8192,
+        tag: Default::default(),
+    }
 }
 
 /// A footer with this many chunks, as input of the decoder.
@@ -237,7 +245,7 @@ fn accepts_file_header(bytes: &[u8]) -> bool {
     match FileHeader::decode(block) {
         FileHeaderCheck::Valid(header) => {
             let mut canonical = block.to_vec();
-            canonical[HEADER_RESERVED].fill(0);
+            canonical[HEADER_RESERVED.start + header.key.map_or(0, |key| key.0.len())..HEADER_RESERVED.end].fill(0);
             mend_file_header(&mut canonical);
             assert!(header.encode()[..] == canonical, "encoded otherwise: {header:?}");
             true
@@ -313,7 +321,7 @@ fn survives_open(bytes: &[u8]) -> bool {
     disk.insert_file(&file_name(NEIGHBOUR), &written(NEIGHBOUR, true));
     let (mut engine, recovery) = match Engine::open(disk.clone(), config()) {
         Ok(opened) => opened,
-        Err(OpenError::Newer { .. } | OpenError::OtherDirectory { .. }) => return false,
+        Err(OpenError::Newer { .. } | OpenError::OtherDirectory { .. } | OpenError::Key { .. }) => return false,
         Err(error) => panic!("{error}"),
     };
     for (nth, (asset, bytes)) in chunks(NEIGHBOUR).into_iter().enumerate() {

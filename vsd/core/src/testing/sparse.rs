@@ -47,6 +47,6 @@ pub fn superblock(config: &EngineConfig, number: u32, chunk_bytes: u32, first: u
     let footer_offset = RECORDS_START + chunks * record;
     let footer =
         encode_footer(&mut (0..chunks).map(entry).collect::<Vec<_>>(), footer_offset, RecoveredDamage::default(), salt);
-    let header = FileHeader { number, dir: config.dir, salt }.encode().repeat(FILE_HEADER_COPIES);
+    let header = FileHeader { number, dir: config.dir, salt, key: None }.encode().repeat(FILE_HEADER_COPIES);
     SparseSuperblock { name: file_name(number), header, footer_offset, footer, chunks }
 }

@@ -181,6 +181,7 @@ mod tests {
 
     fn upload(phase: UploadPhase) -> UploadRecord {
         UploadRecord {
+            access: Default::default(),
             id: UploadId::from_random([1; 16]),
             video: VideoId::from_random([2; 16]),
             asset: AssetId(3),

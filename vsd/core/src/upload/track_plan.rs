@@ -4,6 +4,7 @@
 //! The first picture becomes the poster. Bitmap subtitles, other pictures and data stay in the original only.
 
 use serde::Deserialize;
+use vs_core::manifest::LEFT_OUT;
 use vs_core::{
     manifest::{POSTER_TRACK, Track, TrackKind},
     media::picture::Hdr,
@@ -31,7 +32,6 @@ pub(crate) const ADTS: &[&str] = &["mpegts", "mpeg", "aac"];
 /// Containers in which ffmpeg reports errors only if they are damaged. Recordings always begin with some.
 const INDEXED: &[&str] = &["mov", "matroska"];
 
-const LEFT_OUT: &str = "kept in the original only";
 const DAMAGED: &str = "the file is damaged or cut off, so parts of it may not play";
 
 const VIDEO_COPIED: &[&str] = &["h264", "hevc", "av1", "vp9"];

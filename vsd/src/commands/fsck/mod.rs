@@ -31,13 +31,17 @@ use vsd_core::{
         table::{DirState, VideoRecord},
     },
     storage::{
-        self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, fix, open_by_number,
+        self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing, fix, open_by_number,
         superblock_numbers,
     },
 };
 
 use super::file_owner::FileOwner;
 use super::stopped_node::{ChunkDir, NodeArgs, chunk_dirs, lock_dir, write_fsck_marker};
+use crate::{
+    config::StorageConfig,
+    storage::key_file::{keys_of_dir, load_keys},
+};
 use crate::{
     join::data_dir,
     raft::offline::OfflineMeta,
@@ -97,7 +101,14 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     });
     let knows_faults = faults.is_some();
     let faults = faults.unwrap_or_default();
-    let mut fsck = Fsck { args, report, checked: Vec::new(), knows_faults };
+    let mut fsck = Fsck {
+        args,
+        keys: load_keys(&config.storage)?,
+        storage: config.storage.clone(),
+        report,
+        checked: Vec::new(),
+        knows_faults,
+    };
     for dir in &found.dirs {
         fsck.check_dir(dir, faults.get(&dir.key).map(String::as_str));
     }
@@ -146,6 +157,8 @@ fn suspect_dirs(
 }
 
 struct Fsck<'a> {
+    keys: KeyRing,
+    storage: StorageConfig,
     args: &'a FsckArgs,
     report: Report,
     checked: Vec<CheckReport>,
@@ -190,7 +203,7 @@ impl Fsck<'_> {
     fn scan(&self, dir: &ChunkDir, payloads: bool, failed_fsync: bool) -> std::io::Result<CheckReport> {
         let disk = ReadOnlyDisk::new(&dir.path);
         let mut progress = FsckProgress::new(dir, total_bytes(&disk)?, self.args.json);
-        let asked = CheckOptions { dir: dir.id, failed_fsync, reads_payloads: payloads };
+        let asked = CheckOptions { dir: dir.id, failed_fsync, reads_payloads: payloads, keys: self.keys.clone() };
         check(&disk, asked, &mut |bytes| progress.advance(bytes))
     }
 
@@ -202,6 +215,7 @@ impl Fsck<'_> {
         if fault.is_some() || before.flaws.iter().any(|issue| issue.remedy().is_some()) {
             let config = storage::EngineConfig {
                 failed_fsync: fault.is_some(),
+                keys: keys_of_dir(&self.storage, &self.keys, &dir.path),
                 ..storage::EngineConfig::new(dir.id, rand::random())
             };
             if let Err(why) = fix(RealDisk::new(&dir.path, None), &config) {

@@ -56,6 +56,7 @@ async fn after_a_failed_sync(root: &Path) {
     let dir = DirSpec { key: held.identity.key, path, fault: None, fault_cleared: false };
     let first = Command::Bootstrap { cluster, node: spec.clone(), dirs: vec![dir.clone()] };
     let options = MetaOptions {
+        tls: Default::default(),
         dir: data.meta(),
         cluster,
         incarnation: 0,

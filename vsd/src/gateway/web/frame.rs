@@ -6,12 +6,14 @@ use axum::{
     extract::Request,
     http::header,
     middleware::Next,
-    response::{Html, IntoResponse, Response},
+    response::{Html, IntoResponse, Redirect, Response},
 };
 use maud::{DOCTYPE, Markup, html};
-use vs_core::{hash::Hash, unit::format_hms};
+use vs_core::{error::ErrorCode, hash::Hash, unit::format_hms};
+use vsd_core::meta::table::Scope;
 
 use crate::{
+    caller::this_request,
     gateway::http::{InPath, Problem, Reply, not_found, typed, wants_page},
     storage::http::CACHE_FOR_EVER,
 };
@@ -53,6 +55,13 @@ pub(super) struct Frame<'a> {
 
 impl Frame<'_> {
     pub(super) fn around(&self, content: Markup) -> Response {
+        let request = this_request();
+        let (caller, session) = (&request.caller, request.caller.holder().filter(|_| request.link.is_none()));
+        let pages = [
+            ("Library", "/", Scope::Read),
+            ("Upload", "/upload", Scope::Upload),
+            ("Status", "/status", Scope::Operate),
+        ];
         let page = html! {
             (DOCTYPE)
             html lang="en" {
@@ -67,12 +76,17 @@ impl Frame<'_> {
                 body {
                     header {
                         a.brand href="/" { img src=(asset_url("icon.svg")) alt=""; "V-Stack" }
-                        form role="search" action="/" {
-                            input type="search" name="q" value=(self.search) placeholder="Search" aria-label="Search";
+                        @if caller.has(Scope::Read) {
+                            form role="search" action="/" {
+                                input type="search" name="q" value=(self.search) placeholder="Search" aria-label="Search";
+                            }
                         }
                         nav {
-                            @for (name, url) in [("Library", "/"), ("Upload", "/upload"), ("Status", "/status")] {
+                            @for (name, url, _) in pages.into_iter().filter(|page| caller.has(page.2)) {
                                 a href=(url) aria-current=[(name == self.title).then_some("page")] { (name) }
+                            }
+                            @if let Some(session) = session {
+                                form method="post" action="/logout" { button { "Log out " (session.account.name) } }
                             }
                         }
                     }
@@ -88,17 +102,27 @@ impl Frame<'_> {
 
 pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response {
     let wants_page = wants_page(request.headers());
+    let asked = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
     let response = next.run(request).await;
     let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else { return response };
+    let is_link = this_request().link.is_some();
+    if failure.code == ErrorCode::Unauthenticated && !is_link {
+        return Redirect::to(&format!("/login?{}", serde_urlencoded::to_string([("next", asked)]).unwrap_or_default()))
+            .into_response();
+    }
     let content = html! {
         .empty {
             h1.sentence { (failure.what) }
             @for why in &failure.why { p.sentence { (why) } }
             p.muted { (failure.code.name()) @if let Some(hint) = &failure.hint { " · " (hint) } }
-            a.button href="/" { "Back to the library" }
+            @if !is_link { a.button href="/" { "Back to the library" } }
         }
     };
-    (*status, Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }.around(content))
+    (
+        *status,
+        axum::Extension(failure.code),
+        Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }.around(content),
+    )
         .into_response()
 }
 

@@ -2,6 +2,7 @@
 
 pub(super) mod frame;
 pub(super) mod library;
+pub(crate) mod login;
 pub(super) mod status;
 pub(super) mod upload;
 pub(super) mod watch;

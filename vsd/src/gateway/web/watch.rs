@@ -12,6 +12,7 @@ use vs_client::json::{values::scheme_name, video::tag_text};
 use vs_core::{text::counted, unit::human_bytes};
 use vs_wire::v1::{self, Consistency, VideoStatus, meta_server::Meta};
 use vsd_core::{
+    access::routes::Need,
     meta::table::Role,
     stream::presentation::{Audience, Presentation, track_path},
 };
@@ -21,6 +22,8 @@ use super::{
     library::Shown,
 };
 use crate::{
+    api::services::find_own_video,
+    caller::this_request,
     gateway::{
         http::{InPath, Reply, invalid},
         state::{Gateway, Shared},
@@ -34,6 +37,7 @@ const OTHER_GATEWAYS_MAX: usize = 8;
 pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
     let state = gateway.catch_up().await;
     let (video, detail) = gateway.detail(id, Consistency::Stale).await?;
+    let (may_change, is_link) = (find_own_video(&state.view(), &video.id).is_ok(), this_request().link.is_some());
     let media = if video.status() == VideoStatus::Ready { Some(gateway.open(state, &video.id).await?) } else { None };
     let (presentation, gateways) = (media.as_ref().map(|media| media.playable()), other_gateways(&gateway));
     let is_trashed = video.status() == VideoStatus::Trashed;
@@ -56,11 +60,11 @@ pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
             @if video.damaged { p.note.sentence { (video.note) } }
             @if !video.description.is_empty() { p.description dir="auto" { (video.description) } }
             .row {
-                @for q in video.tags.iter().map(|tag| tag_text(&tag.key, &tag.value)) {
+                @for q in video.tags.iter().filter(|_| !is_link).map(|tag| tag_text(&tag.key, &tag.value)) {
                     a.badge href=(Shown { q: q.clone(), ..Shown::default() }.url()) { (q) }
                 }
             }
-            @if !is_trashed { (storage(&video, &detail.tracks)) (edit_form(&video)) }
+            @if !is_trashed { (storage(&video, &detail.tracks)) @if may_change { (edit_form(&video)) } }
         }
     };
     Ok(Frame { title: &video.title, gateways: &gateways, ..Frame::default() }.around(content))
@@ -68,6 +72,10 @@ pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
 
 /// Only addresses that a Content-Security-Policy can name: it has no syntax for IPv6.
 fn other_gateways(gateway: &Gateway) -> String {
+    // a browser would send them no cookie
+    if !gateway.services.meta.tls().is_open() {
+        return String::new();
+    }
     let mut state = gateway.services.meta.cluster_state();
     state.nodes.retain(|node| {
         node.id != gateway.services.node.0 && node.addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c))
@@ -76,8 +84,12 @@ fn other_gateways(gateway: &Gateway) -> String {
     addrs.map(|addr| format!("http://{addr}")).collect::<Vec<_>>().join(" ")
 }
 
+fn base_url(id: &str) -> String {
+    this_request().link.clone().unwrap_or_else(|| format!("/videos/{id}"))
+}
+
 fn player(id: &str, presentation: &Presentation, gateways: &str) -> Markup {
-    let base = format!("/videos/{id}");
+    let base = base_url(id);
     // the smallest picture is the quickest to decode
     let storyboard = presentation
         .video(Audience::Browsers)
@@ -101,13 +113,17 @@ fn player(id: &str, presentation: &Presentation, gateways: &str) -> Markup {
 }
 
 fn storage(video: &v1::Video, tracks: &[v1::TrackInfo]) -> Markup {
-    let url = |file| format!("/videos/{}/{file}", video.id);
+    let url = |file| format!("{}/{file}", base_url(&video.id));
+    let request = this_request();
+    let may_download = request.caller.require(Need::Download).is_ok();
+    // other players have no cookie
+    let has_player_links = request.link.is_some() || request.caller.holder().is_none();
     html! {
         p.row {
-            @if let Some(original) = tracks.iter().find(|track| track.kind == "original") {
+            @if let Some(original) = tracks.iter().find(|track| may_download && track.kind == "original") {
                 a.button href=(url("stream")) title=(video.file_name) { "Download, " (human_bytes(original.bytes)) }
             }
-            @if video.status() == VideoStatus::Ready {
+            @if has_player_links && video.status() == VideoStatus::Ready {
                 span.muted {
                     "Links for mpv, VLC or a TV: " a href=(url("source.m3u8")) { "HLS" } ", " a href=(url("source.mpd")) { "DASH" }
                 }

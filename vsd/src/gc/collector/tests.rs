@@ -45,7 +45,7 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
     let live = [put(&store, open, "a").await, put(&store, AssetId(1_000), "never allocated").await];
     let collector = GarbageCollector::start(meta.clone(), Arc::clone(&store), NodeId(1));
     propose_accepted(&meta, Command::UploadAbort { upload: upload_id(1) }).await;
-    while !collector.metrics().contains("vsd_sweep_dropped_total 2\n") {
+    while !Metrics::of(|to| collector.metrics(to)).encode().contains("vsd_sweep_dropped_total 2\n") {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert_eq!(garbage.map(|key| store.known_status(&key)), [ReplicaState::Missing; 2]);

@@ -52,9 +52,10 @@ impl Member {
             version: "0.1.0".to_owned(),
             ..JoinRequest::default()
         };
-        let join_call = call_addr(&first.addr, None, Duration::from_secs(10), request, |mut to, request| async move {
-            to.join(request).await
-        });
+        let join_call =
+            call_addr(&first.addr, None, None, Duration::from_secs(10), request, |mut to, request| async move {
+                to.join(request).await
+            });
         let answer = join_call.await.expect("admitted");
         let seeds = answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
         let dir = tempfile::tempdir().expect("a folder");

@@ -98,8 +98,10 @@ async fn request_rejoin(to: &Member, node: NodeId, key: u128) -> Result<JoinResp
     let cluster_id = to.meta().inner.peers.me().cluster.to_string();
     let key = Uuid::from_u128(key).to_string();
     let request = JoinRequest { cluster_id, node: node.0, incarnation: 0, key, ..JoinRequest::default() };
-    call_addr(&to.addr, None, Duration::from_secs(10), request, |mut to, request| async move { to.join(request).await })
-        .await
+    call_addr(&to.addr, None, None, Duration::from_secs(10), request, |mut to, request| async move {
+        to.join(request).await
+    })
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -195,7 +195,7 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
         assert_eq!(put.await.expect("no panic").expect("stored elsewhere"), WriteOutcome::Created);
     }
     assert!(store.dirs()[0].is_slow() && !store.dirs()[1].is_slow());
-    assert!(store.metrics().contains("vsd_dir_slow{dir=\"1\"} 1\n"));
+    assert!(crate::metrics::Metrics::of(|to| store.metrics(to)).encode().contains("vsd_dir_slow{dir=\"1\"} 1\n"));
     put_all(&store, 2 * MANY..3 * MANY).await;
     assert!((2 * MANY..3 * MANY).all(|nth| dir_of(&store, nth) == 1), "no new chunk goes to a disk that stalls");
     assert_all(&store, 0..3 * MANY).await;

@@ -13,7 +13,7 @@ use crate::meta::table::{
     events::EventKind,
     rejection::{Reason, Rejection},
     response::Response,
-    uploads::{OnDuplicate, TrackOptions, UploadEnd, UploadRecord},
+    uploads::{OnDuplicate, UploadEnd, UploadRecord},
     videos::{self, UploadedAgain, VideoRecord},
 };
 
@@ -23,7 +23,8 @@ const VIDEOS_PER_ASSET_MAX: u32 = 100;
 /// An undamaged asset with the uploaded content, and the video to answer with.
 pub(crate) struct DuplicateAsset {
     asset: AssetId,
-    pub(crate) video: VideoId,
+    /// None if the upload may know of none.
+    pub(crate) video: Option<VideoId>,
 }
 
 impl ApplyContext<'_, '_> {
@@ -31,17 +32,22 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn find_duplicate(
         &self,
         content: &Hash,
-        options: &TrackOptions,
+        upload: &UploadRecord,
     ) -> Result<Option<DuplicateAsset>, ApplyError> {
-        let Some(asset) = self.view().asset_with_content(content, options)?.filter(AssetRecord::is_reusable) else {
+        let Some(asset) = self.view().asset_with_content(content, &upload.options)?.filter(AssetRecord::is_reusable)
+        else {
             return Ok(None);
         };
-        Ok(self.video_of_asset(asset.id)?.map(|video| DuplicateAsset { asset: asset.id, video: video.id }))
+        Ok(Some(DuplicateAsset {
+            asset: asset.id,
+            video: self.video_of_asset(asset.id, upload)?.map(|video| video.id),
+        }))
     }
 
     /// A video of the asset, preferably one that is not in the trash.
-    fn video_of_asset(&self, asset: AssetId) -> Result<Option<VideoRecord>, ApplyError> {
+    fn video_of_asset(&self, asset: AssetId, upload: &UploadRecord) -> Result<Option<VideoRecord>, ApplyError> {
         let mut videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
+        videos.retain(|video| !upload.access.is_confined || video.access.owner == upload.access.owner);
         let at = videos.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
         Ok((at < videos.len()).then(|| videos.swap_remove(at)))
     }
@@ -49,18 +55,17 @@ impl ApplyContext<'_, '_> {
     /// Ends an upload whose content the library already has, and deletes the asset that it was writing.
     pub(crate) fn end_as_duplicate(&mut self, mut upload: UploadRecord, duplicate: DuplicateAsset) -> ApplyResult {
         let own = self.view().asset(upload.asset)?.filter(|own| own.upload == upload.id);
-        let end = match upload.on_duplicate {
-            OnDuplicate::Error => UploadEnd::Failed {
-                code: ErrorCode::Conflict.name().to_owned(),
-                reason: Reason::DuplicateOf { video: duplicate.video },
-            },
-            OnDuplicate::New => {
+        let end = match (upload.on_duplicate, duplicate.video) {
+            (OnDuplicate::Error, Some(video)) => {
+                UploadEnd::Failed { code: ErrorCode::Conflict.name().to_owned(), reason: Reason::DuplicateOf { video } }
+            }
+            (OnDuplicate::New, _) | (_, None) => {
                 self.list_video(&upload, duplicate.asset)?;
                 UploadEnd::Duplicate { restored: false }
             }
-            OnDuplicate::Skip => {
-                upload.video = duplicate.video;
-                UploadEnd::Duplicate { restored: self.restore_as_uploaded(duplicate.video, &upload)? }
+            (OnDuplicate::Skip, Some(video)) => {
+                upload.video = video;
+                UploadEnd::Duplicate { restored: self.restore_as_uploaded(video, &upload)? }
             }
         };
         upload.asset = duplicate.asset;
@@ -84,7 +89,7 @@ impl ApplyContext<'_, '_> {
         let Some(replaced) = replaced.filter(|old| old.state == AssetState::Live && old.id != asset.id) else {
             return self.list_video(upload, asset.id);
         };
-        let video = self.video_of_asset(replaced.id)?;
+        let video = self.video_of_asset(replaced.id, upload)?;
         self.move_videos(replaced.id, asset.id)?;
         self.fail_open_upload(&replaced, Reason::ReplacedByUpload)?;
         self.delete_asset(replaced)?;
@@ -100,6 +105,10 @@ impl ApplyContext<'_, '_> {
     /// Answers an upload with a video. One from the trash gets what the upload says of it; returns whether it was there.
     fn restore_as_uploaded(&mut self, id: VideoId, upload: &UploadRecord) -> Result<bool, ApplyError> {
         let was_trashed = self.restore(id)?;
+        if upload.access.viewers.is_some() && self.view().video(id)?.is_some_and(|video| video.access.viewers.is_none())
+        {
+            self.viewers_set(id, upload.access.viewers.as_ref())?;
+        }
         if !self.view().upgrade()?.has_media_details() {
             return Ok(was_trashed);
         }
@@ -141,6 +150,12 @@ impl ApplyContext<'_, '_> {
         if self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?.len() >= many {
             return reject(Reason::SharedTooOften { limit: VIDEOS_PER_ASSET_MAX });
         }
+        let bytes = self.view().asset(asset)?.map_or(0, |asset| asset.bytes);
+        self.reserve_quota(upload, bytes)?;
+        self.update_usage(&upload.access, |owner| {
+            owner.upload_bytes.remove(&upload.id);
+            owner.video_bytes = owner.video_bytes.saturating_add(bytes);
+        })?;
         let video = VideoRecord {
             id: upload.video,
             asset,
@@ -155,6 +170,7 @@ impl ApplyContext<'_, '_> {
             viewed_ms: None,
             listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
             file_modified_ms: upload.file_modified_ms,
+            access: upload.access.clone(),
         };
         videos::put(self.txn, &video)?;
         if self.txn.load::<UploadedAgain>(&())?.is_some() {

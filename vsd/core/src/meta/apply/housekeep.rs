@@ -67,6 +67,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn end_upload(&mut self, mut upload: UploadRecord, end: UploadEnd) -> Result<(), ApplyError> {
+        self.update_usage(&upload.access, |owner| _ = owner.upload_bytes.remove(&upload.id))?;
         upload.phase = UploadPhase::Ended(end.clone());
         upload.last_active = self.now;
         aging::insert(self.txn, ExpiryKind::EndedUpload, self.now, upload.id.0);

@@ -3,6 +3,8 @@
 //! Each command is a method of [`ApplyContext`] that checks it, changes the transaction and returns the answer. If it
 //! is rejected, its changes are dropped.
 
+mod access;
+mod accounts;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
@@ -12,10 +14,12 @@ pub(crate) mod jobs;
 pub(crate) mod misplaced;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
+mod notes;
 pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
 pub(crate) mod rejoin;
+mod tokens;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
 pub(crate) mod uploads;
@@ -36,7 +40,7 @@ use context::{ApplyContext, ApplyError, ApplyResult, reject};
 
 pub use housekeep::{has_pending_expiry, is_housekeeping_due};
 pub use jobs::MIGRATION_HOLD_MS;
-pub use upgrade::{blocked_by_old_node, next_upgrade_step};
+pub use upgrade::{blocked_by_old_node, held_upgrade_step, next_upgrade_step};
 
 /// Applies one entry.
 ///
@@ -159,6 +163,9 @@ impl ApplyContext<'_, '_> {
             Command::MovesStart => self.moves_start(),
             Command::SettingSet { name, value } => self.setting_set(*name, *value),
             Command::SettingReset { name } => self.setting_reset(*name),
+            Command::Access(command) => self.access(command),
+            Command::NodeHide { node } => self.node_hide(*node),
+            Command::BackupDone => self.backup_done(),
             Command::Housekeep { limit } => self.housekeep(*limit),
         }
     }

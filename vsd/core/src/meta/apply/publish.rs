@@ -48,7 +48,7 @@ impl ApplyContext<'_, '_> {
         }
         self.check_track(&asset, asset.version, asset.scheme, track)?;
         self.check_new_tracks(&asset, sidecars)?;
-        if let Some(duplicate) = self.find_duplicate(&sha256, &asset.options)? {
+        if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
             return self.end_as_duplicate(upload, duplicate);
         }
         asset.status = IngestStatus::Processing;
@@ -90,7 +90,7 @@ impl ApplyContext<'_, '_> {
             (UploadPhase::Received { sha256, bytes }, Some(source)) if !upload.options.keep_original => {
                 let (sha256, bytes) = (*sha256, *bytes);
                 check_source(source)?;
-                if let Some(duplicate) = self.find_duplicate(&sha256, &asset.options)? {
+                if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
                     return self.end_as_duplicate(upload, duplicate);
                 }
                 upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;

@@ -10,7 +10,7 @@ use crate::meta::{
         nodes::{self, NodeSpec},
         rejection::{Reason, Rejection},
         response::Response,
-        upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
+        upgrade::{COMMAND_VERSION, FIRST_HELD_VERSION, Upgrade, UpgradeRecord},
         videos,
     },
     view::View,
@@ -27,14 +27,33 @@ pub fn blocked_by_old_node(tables: &dyn KvStore, command: &Command) -> Result<Op
     let is_replaced = |node| matches!(command, Command::NodeRejoin { previous, .. } if *previous == node);
     let mut readers = nodes::all(tables)?.into_iter().filter(|node| !node.removed && !is_replaced(node.id));
     let older = readers.find(|node| node.spec.command_version() < needed);
-    Ok(older.map(|node| Reason::NotUpgraded { node: node.id, needed }.into()))
+    let has = View::new(tables).upgrade()?.version;
+    let is_held = needed >= FIRST_HELD_VERSION && has < needed && !matches!(command, Command::Upgrade { .. });
+    let held = is_held.then_some(Reason::VersionNotRaised { has, needed });
+    Ok(older.map(|node| Reason::NotUpgraded { node: node.id, needed }).or(held).map(Into::into))
 }
 
-/// The next step towards this build's version, if one is left and all nodes can apply it.
+/// The next step towards this build's version that needs no wait: of a new cluster, or of one that skips a release.
 ///
 /// # Errors
 /// When the tables cannot be read.
 pub fn next_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
+    if can_go_back(tables)? { Ok(None) } else { possible_step(tables) }
+}
+
+/// The step that ends the way back to the release before, once all nodes can apply it.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn held_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
+    if can_go_back(tables)? { possible_step(tables) } else { Ok(None) }
+}
+
+fn can_go_back(tables: &dyn KvStore) -> Result<bool, TableError> {
+    Ok(View::new(tables).upgrade()?.version + 1 == COMMAND_VERSION)
+}
+
+fn possible_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
     let (record, step) = (View::new(tables).upgrade()?, Command::Upgrade { version: COMMAND_VERSION });
     let is_done = record.version >= COMMAND_VERSION && record.has_age_index();
     Ok((!is_done && blocked_by_old_node(tables, &step)?.is_none()).then_some(step))

@@ -47,16 +47,19 @@ impl ApplyContext<'_, '_> {
         check_begin(begin)?;
         let mut upload = self.new_upload(begin)?;
         if let Some(offered) = &begin.offered_sha256
-            && let Some(duplicate) = self.find_duplicate(offered, &upload.options)?
+            && let Some(duplicate) = self.find_duplicate(offered, &upload)?
+// knowing a hash is not having the file
+&& let Some(video) = duplicate.video
         {
             if upload.on_duplicate == OnDuplicate::Error {
-                return reject(Reason::DuplicateOf { video: duplicate.video });
+                return reject(Reason::DuplicateOf { video });
             }
             return self.end_as_duplicate(upload, duplicate);
         }
         if self.view().video(begin.video)?.is_some() {
             return reject(Reason::VideoExists { video: begin.video });
         }
+        self.reserve_quota(&upload, begin.size.unwrap_or(0))?;
         upload.asset = AssetId(counters::allocate(self.txn, Counter::Asset)?);
         self.create_asset(&upload)?;
         self.txn.put::<Uploads>(&upload.id, &upload);
@@ -96,6 +99,7 @@ impl ApplyContext<'_, '_> {
             on_duplicate: begin.on_duplicate,
             phase: UploadPhase::Receiving,
             file_modified_ms: begin.file_modified_ms.filter(|_| has_dates),
+            access: begin.access.clone(),
         })
     }
 
@@ -162,9 +166,10 @@ impl ApplyContext<'_, '_> {
         if let Some(announced) = upload.size.filter(|size| *size != bytes) {
             return reject(Reason::SizeMismatch { announced, received: bytes });
         }
-        if let Some(duplicate) = self.find_duplicate(&sha256, &upload.options)? {
+        if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
             return self.end_as_duplicate(upload, duplicate);
         }
+        self.reserve_quota(&upload, bytes)?;
         upload.phase = UploadPhase::Received { sha256, bytes };
         upload.last_active = self.now;
         self.txn.put::<Uploads>(&id, &upload);

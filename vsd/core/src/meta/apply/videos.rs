@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
-    id::VideoId,
+    id::{AccountId, VideoId},
     injected,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
@@ -54,6 +54,15 @@ impl ApplyContext<'_, '_> {
         self.store_video_change(video, EventKind::VideoEdited { video: id })
     }
 
+    pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&BTreeSet<AccountId>>) -> ApplyResult {
+        let mut video = self.require_video(id)?;
+        if video.access.viewers.as_ref() == viewers {
+            return Ok(unchanged(&video));
+        }
+        video.access.viewers = viewers.cloned();
+        self.store_video_change(video, EventKind::VideoEdited { video: id })
+    }
+
     pub(crate) fn video_trash(&mut self, id: VideoId) -> ApplyResult {
         let mut video = self.require_video(id)?;
         if video.trashed.is_some() {
@@ -91,6 +100,8 @@ impl ApplyContext<'_, '_> {
     /// Removes a video for good, and its asset with the last of its videos.
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         videos::remove(self.txn, video.id)?;
+        let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
+        self.update_usage(&video.access, |owner| owner.video_bytes = owner.video_bytes.saturating_sub(bytes))?;
         self.event(EventKind::VideoPurged { video: video.id, title: video.title })?;
         let is_last = self.view().videos_of(video.asset, 1)?.is_empty();
         if (is_last || injected!(SharedAssetPurged))

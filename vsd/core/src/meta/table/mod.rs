@@ -1,7 +1,9 @@
 //! The tables, one file each: the record, its key and its indexes.
 
+pub mod accounts;
 pub mod aging;
 pub mod assets;
+pub mod audit;
 pub mod clients;
 pub mod clock;
 pub mod cluster;
@@ -12,15 +14,20 @@ pub mod events;
 pub mod jobs;
 pub mod layouts;
 pub mod nodes;
+pub mod notes;
 pub mod parts;
 pub(crate) mod rejection;
 pub(crate) mod response;
+pub mod security;
 pub mod settings;
+pub mod tokens;
 pub mod upgrade;
 pub mod uploads;
 pub mod videos;
 
+pub use accounts::{AccountRecord, AccountRole, Scope, VideoAccess};
 pub use assets::{AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream};
+pub use audit::{AuditEntry, AuditFacts};
 pub use clients::{ClientId, ClientRecord};
 pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};
 pub use cluster::ClusterRecord;
@@ -30,7 +37,9 @@ pub use jobs::{JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNot
 pub use nodes::{NODES_MAX, NodeRecord, NodeSpec, Role};
 pub use rejection::{Reason, Rejection, Subject};
 pub use response::Response;
+pub use security::{SecurityRecord, TlsStage};
 pub use settings::{SettingName, SettingUnit};
+pub use tokens::{Grant, TokenRecord};
 pub use upgrade::{COMMAND_VERSION, UpgradeRecord};
 pub use uploads::{OnDuplicate, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord};
 pub use videos::{ListPosition, TrashTime, VideoRecord};

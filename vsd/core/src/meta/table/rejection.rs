@@ -12,6 +12,7 @@ use vs_core::{
     hash::ChunkHash,
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::Scheme,
+    unit::human_bytes,
 };
 
 use super::{clock::LeaderTerm, coded::stored_as_text, settings::SettingName};
@@ -59,6 +60,20 @@ reasons! {
     Empty { what: Subject } = Invalid, "the {what} is empty";
     TooLong { what: Subject, limit: usize } = Invalid, "the {what} is longer than {limit} characters";
     TooMany { what: Subject, limit: usize } = Invalid, "more than {limit} {what}";
+
+    // access
+    VersionNotRaised { has: u32, needed: u32 } = Conflict, "this needs cluster version {needed}, and the cluster has {has}";
+    NotSecured = Conflict, "this library has no accounts";
+    OtherAuthority = Conflict, "the cluster has another certificate authority";
+    NoAccount = NotFound, "the account does not exist";
+    AccountExists { name: String } = Conflict, "there is an account `{name}`";
+    InvalidAccountName { limit: usize } = Invalid, "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
+    LastAdmin = Conflict, "this is the last admin";
+    NoToken = NotFound, "the token does not exist";
+    TokenExists = Conflict, "there is a token with this secret";
+    TokenUsed = Unauthenticated, "another node has used this token";
+    OverQuota { used: u64, quota: u64 } = NoSpace, "the upload does not fit into the quota of its account";
+    NodeNotRemoved { node: NodeId } = Conflict, "{node} is a member: only a removed node can be hidden";
 
     // client sessions
     SessionExpired = Conflict, "the client's session has expired";
@@ -223,6 +238,23 @@ impl Reason {
             Self::LastMetadataNode { other: Some(other), .. } => (format!("{other} is being removed"), undrain(other)),
             Self::LastMetadataNode { other: None, .. } => ("no other node has the metadata role".to_owned(), add()),
             Self::NotUpgraded { .. } => ("upgrade that node, or remove it".to_owned(), "vsctl status".to_owned()),
+            Self::VersionNotRaised { .. } => (
+                "until it is raised, nodes can go back to the release before".to_owned(),
+                "vsctl cluster upgrade finish".to_owned(),
+            ),
+            Self::NotSecured => ("they come with TLS".to_owned(), "vsctl cluster secure".to_owned()),
+            Self::LastAdmin => {
+                ("nobody could manage accounts".to_owned(), "vsctl user add NAME --role admin".to_owned())
+            }
+            Self::TokenUsed => ("it is for one node".to_owned(), "vsctl node token".to_owned()),
+            Self::OverQuota { used, quota } => (
+                format!(
+                    "{} of {} are used, with the trash and unfinished uploads",
+                    human_bytes(*used),
+                    human_bytes(*quota)
+                ),
+                "purge videos, or ask an admin for `vsctl user set NAME --quota SIZE`".to_owned(),
+            ),
             Self::JobIsRepair { job } => (
                 "the next scan would start it again: pause it instead".to_owned(),
                 format!("vsctl job pause {}", job.0),
@@ -248,6 +280,11 @@ macro_rules! subjects {
 }
 
 subjects! {
+    Accounts = "accounts";
+    AuditEntries = "entries of the audit log";
+    Label = "label";
+    OpenUploads = "unfinished uploads";
+    Tokens = "tokens";
     Address = "address";
     Description = "description";
     DirFault = "fault of a data directory";

@@ -91,6 +91,8 @@ settings! {
         "how long new content is kept as whole copies, however few views it has";
     DropDelay = "drop.delay", Milliseconds, default 600 * SECOND, SECOND => 30 * DAY,
         "how long a node keeps an unneeded copy before it checks again and deletes it";
+    AuditKeep = "audit.keep", Milliseconds, default 90 * DAY, SECOND => 3_650 * DAY,
+        "how long entries of the audit log are kept";
 }
 
 impl fmt::Display for SettingName {

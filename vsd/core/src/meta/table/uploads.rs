@@ -9,7 +9,7 @@ use vs_core::{
     layout::Scheme,
 };
 
-use super::{clock::ClusterTime, rejection::Reason};
+use super::{accounts::VideoAccess, clock::ClusterTime, rejection::Reason};
 use crate::meta::table_def::TableDef;
 
 /// Longest file name, in characters.
@@ -139,6 +139,8 @@ pub struct UploadRecord {
     /// When the file was last modified, in wall time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_modified_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
+    pub access: VideoAccess,
 }
 
 impl UploadRecord {
@@ -174,6 +176,7 @@ mod tests {
             UploadPhase::Ended(UploadEnd::Duplicate { restored: true }),
         ];
         UploadRecord {
+            access: Default::default(),
             id: UploadId::from_random(id),
             video: VideoId::from_random(id),
             asset: AssetId(number),

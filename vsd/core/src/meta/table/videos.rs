@@ -8,7 +8,7 @@ use vs_core::{
     id::{AssetId, InvalidId, VideoId},
 };
 
-use super::{clock::ClusterTime, upgrade::Upgrade};
+use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
     table_def::{TableDef, key, load, page},
@@ -50,6 +50,8 @@ pub struct VideoRecord {
     /// Wall time of the last view; none before command version 7.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub viewed_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
+    pub access: VideoAccess,
 }
 
 impl VideoRecord {
@@ -235,6 +237,7 @@ mod tests {
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
+            access: Default::default(),
             viewed_ms: None,
             listed_index: None,
             id: VideoId::from_random(id),

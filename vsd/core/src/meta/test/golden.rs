@@ -267,6 +267,14 @@ fn commands_of_all_releases_still_decode() {
     let version_7 = include_bytes!("../golden/commands-v9.bin");
     assert_eq!(track_entries().iter().flat_map(framed).collect::<Vec<_>>(), version_7, "it is what this build writes");
     assert_eq!(unframed(version_7), track_entries());
+
+    let version_8 = include_bytes!("../golden/commands-v10.bin");
+    assert_eq!(
+        access::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        version_8,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(version_8), access::entries());
 }
 
 #[test]

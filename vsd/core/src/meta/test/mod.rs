@@ -1,5 +1,6 @@
 //! Tests of the state machine as a whole.
 
+pub(crate) mod access;
 pub(crate) mod golden;
 pub(crate) mod invariant;
 pub(crate) mod jobs;
@@ -159,6 +160,7 @@ pub(crate) fn video_id(n: u8) -> VideoId {
 /// The beginning of upload `n`, which would become video `n`.
 pub(crate) fn begin(n: u8) -> UploadBegin {
     UploadBegin {
+        access: Default::default(),
         upload: upload_id(n),
         video: video_id(n),
         node: NodeId(1),

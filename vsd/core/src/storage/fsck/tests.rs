@@ -56,8 +56,12 @@ fn flip(disk: &SimDisk, nth: usize, at: usize) {
 
 fn look(disk: &SimDisk, payloads: bool, failed_fsync: bool) -> CheckReport {
     let before = disk.files();
-    let checked =
-        check(disk, CheckOptions { dir: DIR, failed_fsync, reads_payloads: payloads }, &mut |_| {}).expect("readable");
+    let checked = check(
+        disk,
+        CheckOptions { dir: DIR, failed_fsync, reads_payloads: payloads, keys: Default::default() },
+        &mut |_| {},
+    )
+    .expect("readable");
     assert_eq!(disk.files(), before, "a check changes nothing");
     checked
 }
@@ -115,7 +119,11 @@ fn deep_check_bypasses_the_page_cache() {
     let disk = sealed(&[1, 2]);
     disk.flip_on_platter(&file_name(1), RECORD.end + 5_000, 3);
     assert_eq!(look(&disk, false, false).flaws, []);
-    let deep = check(&disk, CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true }, &mut |_| {});
+    let deep = check(
+        &disk,
+        CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true, keys: Default::default() },
+        &mut |_| {},
+    );
     assert_eq!(deep.expect("readable").flaws, [quarantined(1, Some(2))]);
 }
 
@@ -237,7 +245,7 @@ fn misnamed_files_are_reported() {
     let disk = sealed(&[1]);
     let file = disk.files()[&file_name(1)].clone();
     let with_header = |number, dir, version: u8| {
-        let mut header = FileHeader { number, dir, salt: config().salt(1) }.encode();
+        let mut header = FileHeader { number, dir, salt: config().salt(1), key: None }.encode();
         header[8] = version;
         let crc = crc32c::crc32c(&header[..4092]).to_le_bytes();
         header[4092..].copy_from_slice(&crc);
@@ -246,7 +254,7 @@ fn misnamed_files_are_reported() {
     disk.insert_file(&file_name(3), b"");
     disk.insert_file(&file_name(4), &[7; 5_000]);
     disk.insert_file(&file_name(5), &[7; 50_000]);
-    disk.insert_file(&file_name(6), &with_header(6, DIR, 2));
+    disk.insert_file(&file_name(6), &with_header(6, DIR, 3));
     disk.insert_file(&file_name(7), &with_header(7, DirId(8), 1));
     disk.insert_file(&file_name(8), &with_header(9, DIR, 1));
     disk.insert_file("holiday.jpg", b"x");
@@ -256,7 +264,7 @@ fn misnamed_files_are_reported() {
         cut_off(3),
         cut_off(4),
         SuperblockIssue::Recovery(RecoveryFinding::HeaderLost { superblock: 5 }),
-        SuperblockIssue::Newer { superblock: 6, version: 2 },
+        SuperblockIssue::Newer { superblock: 6, version: 3 },
         SuperblockIssue::WrongDirectory { superblock: 7, found: DirId(8), expected: DIR },
         SuperblockIssue::WrongNumber { superblock: 8, found: 9 },
     ];

@@ -8,6 +8,7 @@ use std::{
 use vs_core::id::DirId;
 
 use super::case::{Case, CaseStep, ChunkChange, CompactionStep, KillPoint, NAMES};
+use crate::storage::cipher::{KeyRing, StorageKey};
 use crate::{
     storage::{
         compact::Compaction,
@@ -136,6 +137,10 @@ impl Model {
             failed_fsync: self.failed_fsync,
             full_percent: self.case.full_percent,
             reserve_bytes: self.case.reserve_blocks * BLOCK_BYTES,
+            // a quarter of the cases is encrypted
+            keys: KeyRing::new(Vec::from_iter(
+                self.case.steps.len().is_multiple_of(4).then(|| StorageKey::new(&[3; 32])),
+            )),
             ..EngineConfig::new(DirId(1), [3; 32])
         }
     }

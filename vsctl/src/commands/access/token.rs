@@ -1,0 +1,169 @@
+//! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here and shown once.
+
+use std::str::FromStr;
+
+use clap::{Args, Subcommand};
+use vs_client::{cli::flags::positive_duration, connect::Client};
+use vs_core::{error::Exit, text::sanitize, token::Secret};
+use vs_wire::v1::{self, create_token_request::Grant};
+
+use super::login::{identity, token_of};
+use crate::{
+    app::{App, millis},
+    output::{self, human},
+    tables::access::{TOKENS, TokenRow},
+};
+
+/// Make and revoke tokens for programs
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl token create --scope read\n  vsctl token ls")]
+pub(crate) enum TokenCommand {
+    /// Print a new token
+    #[command(
+        alias = "add",
+        after_help = "Examples:\n  vsctl token create --user tv --expires never\n  vsctl token create --scope metrics --label prometheus > metrics.token"
+    )]
+    Create {
+        /// Of this account [default: yours]
+        #[arg(long, value_name = "NAME")]
+        user: Option<String>,
+        /// What it may do [default: all that the account may]
+        #[arg(long, value_delimiter = ',', value_parser = ["read", "upload", "metrics", "operate", "admin"])]
+        scope: Vec<String>,
+        /// After this time, or never
+        #[arg(long, value_name = "TIME", default_value = "365d")]
+        expires: Lifetime,
+        /// What it is for
+        #[arg(long, value_name = "TEXT")]
+        label: Option<String>,
+    },
+    /// List tokens and sessions: yours, or as an admin everybody's
+    #[command(alias = "list", after_help = "Examples:\n  vsctl token ls\n  vsctl token ls --all -o json")]
+    Ls(LsArgs),
+    /// End a token or a session at once
+    #[command(aliases = ["rm", "delete", "remove"], after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run")]
+    Revoke(RevokeArgs),
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct LsArgs {
+    /// Also those that have ended
+    #[arg(long)]
+    all: bool,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct RevokeArgs {
+    /// Its id in the list, or a unique prefix
+    id: String,
+}
+
+const JOIN_AFTER_HELP: &str = "\
+Examples:
+  vsctl node token > join.token
+  vsctl node token --reusable --ttl never
+
+Who has it can become a node, and a node can do everything. List and end such
+tokens with `vsctl token`.";
+
+/// Print a token with which a new node joins
+#[derive(Args, Debug)]
+#[command(after_help = JOIN_AFTER_HELP)]
+pub(crate) struct JoinTokenArgs {
+    /// It expires after this time, or never
+    #[arg(long, value_name = "TIME", default_value = "1h")]
+    ttl: Lifetime,
+    /// For any number of nodes
+    #[arg(long)]
+    reusable: bool,
+}
+
+/// In milliseconds.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Lifetime(Option<u64>);
+
+impl FromStr for Lifetime {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        (text != "never").then(|| positive_duration(text).map(millis)).transpose().map(Self)
+    }
+}
+
+pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit> {
+    match command {
+        TokenCommand::Create { user, scope, expires, label } => {
+            let grant = Grant::Api(v1::ApiGrant { account: user.unwrap_or_default(), scopes: scope });
+            create(grant, expires, label, "use it: vsctl login HOST:PORT --token-file FILE", app).await
+        }
+        TokenCommand::Ls(args) => ls(&args, false, app).await,
+        TokenCommand::Revoke(args) => revoke(args, app).await,
+    }
+}
+
+pub(crate) async fn for_node(args: &JoinTokenArgs, app: &App) -> anyhow::Result<Exit> {
+    let usage = "on the new machine: vsd serve --join HOST:PORT --token-file FILE";
+    create(Grant::Join(v1::JoinGrant { reusable: args.reusable }), args.ttl, None, usage, app).await
+}
+
+pub(super) async fn create(
+    grant: Grant,
+    Lifetime(lifetime_ms): Lifetime,
+    label: Option<String>,
+    usage: &str,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    TOKENS.check(&app.style)?;
+    let (identity, secret) = (identity(app).await?, Secret(rand::random()));
+    let token = token_of(&identity, secret)?;
+    let shown = if matches!(grant, Grant::Link(_)) {
+        format!("{}/s/{}", identity.web_url, secret.reveal())
+    } else {
+        token.reveal()
+    };
+    let request = v1::CreateTokenRequest {
+        secret_sha256: secret.hash().0.to_vec(),
+        label: label.unwrap_or_default(),
+        lifetime_ms,
+        grant: Some(grant),
+        dry_run: app.dry_run,
+    };
+    let create = |client: Client, request| async move { client.access().create_token(request).await };
+    let info = app.query("CreateToken", request, create).await?;
+    let ends = info
+        .expires_at_ms
+        .map_or("does not expire".to_owned(), |at_ms| format!("expires {}", human::when(&app.style, at_ms)));
+    let what = format!("{} ({}) that {ends}", noun(&info), info.scopes.join(", "));
+    app.print_change(&format!("make a {what}"), &format!("{} is a {what}; it is shown once\n  {}", info.id, usage));
+    match app.style.is_for_people() || app.style.quiet {
+        _ if app.dry_run => output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)),
+        true => output::write(&(sanitize(&shown) + "\n")),
+        false => output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown))),
+    }
+    .map(|()| Exit::Ok)
+}
+
+fn noun(info: &v1::TokenInfo) -> &str {
+    match info.kind.as_str() {
+        "api" => "token",
+        "join" => "join token",
+        other => other,
+    }
+}
+
+pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<Exit> {
+    let list = |client: Client, request| async move { client.access().list_tokens(request).await };
+    let all = app.query("ListTokens", v1::ListTokensRequest {}, list).await?.items;
+    let wanted = all.iter().filter(|token| (token.kind == "link") == links && (args.all || token.state == "valid"));
+    output::list(&app.style, &TOKENS, &Vec::from_iter(wanted.map(|token| TokenRow::new(token, None))), None)
+        .map(|()| Exit::Ok)
+}
+
+pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::Result<Exit> {
+    TOKENS.check(&app.style)?;
+    let revoke = |client: Client, request| async move { client.access().revoke_token(request).await };
+    let info = app.query("RevokeToken", v1::RevokeTokenRequest { id, dry_run: app.dry_run }, revoke).await?;
+    let what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
+    app.print_change(&format!("revoke {what}"), &format!("revoked {what}"));
+    output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
+}

@@ -1,0 +1,62 @@
+//! `vsctl video viewers`: keeps a video for named accounts.
+
+use clap::{ArgGroup, Args};
+use clap_complete::ArgValueCompleter;
+use vs_client::connect::Client;
+use vs_core::{
+    error::{Exit, Failure},
+    text::sanitize,
+};
+use vs_wire::v1;
+
+use crate::{app::App, completion};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl video viewers @last ana,ben
+  vsctl video viewers @last --everyone
+
+Its owner, operators and admins always see it, and so do those with a link.";
+
+/// Choose the accounts that see a video
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP, group = ArgGroup::new("audience").required(true))]
+#[command(override_usage = "vsctl video viewers <ID> <NAMES|--nobody|--everyone>")]
+pub(crate) struct ViewersArgs {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    id: String,
+    /// Only these accounts
+    #[arg(value_delimiter = ',', group = "audience")]
+    names: Vec<String>,
+    /// No other account
+    #[arg(long, group = "audience")]
+    nobody: bool,
+    /// Every account
+    #[arg(long, group = "audience")]
+    everyone: bool,
+}
+
+pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
+    let audience = match () {
+        () if args.everyone => "every account".to_owned(),
+        () if args.nobody => "its owner".to_owned(),
+        () => args.names.join(", "),
+    };
+    let title = set_viewers(app.resolve_video(&args.id).await?, (!args.everyone).then_some(args.names), app).await?;
+    let what = sanitize(&format!("{title} for {audience}"));
+    app.print_change(&format!("keep {what}"), &format!("keeping {what}"));
+    Ok(Exit::Ok)
+}
+
+/// Returns its title.
+pub(crate) async fn set_viewers(video: String, names: Option<Vec<String>>, app: &App) -> Result<String, Failure> {
+    let request = v1::SetViewersRequest {
+        video,
+        private: names.is_some(),
+        viewers: names.unwrap_or_default(),
+        dry_run: app.dry_run,
+    };
+    let set = |client: Client, request| async move { client.access().set_viewers(request).await };
+    Ok(app.mutate("SetViewers", request, set).await?.title)
+}

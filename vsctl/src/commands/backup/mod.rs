@@ -1,0 +1,35 @@
+//! `vsctl backup …`: the library in a folder (`backup.md`).
+//!
+//! Invariants:
+//! - A video's record is written once its files are verified and durable, so an interrupted backup is a sound, smaller one.
+//! - Only `--prune` deletes a video from a backup.
+
+mod create;
+mod folder;
+mod report;
+mod restore;
+pub(crate) mod snapshot;
+mod verify;
+
+use clap::Subcommand;
+use vs_core::error::Exit;
+
+use crate::app::App;
+
+/// Copy the library into a folder, and get it back
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup restore /media/usb/films")]
+pub(crate) enum BackupCommand {
+    Create(create::CreateArgs),
+    Verify(verify::VerifyArgs),
+    Restore(restore::RestoreArgs),
+}
+
+pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exit> {
+    app.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
+    match command {
+        BackupCommand::Create(args) => create::run(&args, app).await,
+        BackupCommand::Verify(args) => verify::run(&args, app).await,
+        BackupCommand::Restore(args) => restore::run(&args, app).await,
+    }
+}

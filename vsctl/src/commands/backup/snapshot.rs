@@ -1,0 +1,49 @@
+//! `vsctl cluster snapshot --save`: the metadata of a running node in a file.
+
+use std::{io::Write, path::Path};
+
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::NodeId,
+    text::shell_quote_path,
+};
+use vs_wire::{failure_from_status, v1};
+
+use crate::{
+    app::App,
+    commands::{
+        download::file::file_error,
+        node::find::{NodeArgs, NodeConnection},
+    },
+    output::human,
+};
+
+/// Only its owner may read the file: it has the hashes of passwords.
+pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow::Result<Exit> {
+    if file.symlink_metadata().is_ok() {
+        return Err(Failure::new(ErrorCode::Conflict, format!("{} exists", file.display()))
+            .hint("name another file")
+            .into());
+    }
+    let NodeConnection { node, client } = NodeConnection::open(&NodeArgs { node }, app).await?;
+    let (path, mut bytes) = (shell_quote_path(file), 0);
+    if !app.dry_run {
+        let failed = |error| file_error(file, "write", &error);
+        let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let mut partial = tempfile::NamedTempFile::new_in(folder).map_err(failed)?;
+        let mut pieces =
+            app.call_node("SaveSnapshot", client.operations().save_snapshot(v1::SaveSnapshotRequest {})).await?;
+        while let Some(piece) = pieces.message().await.map_err(|status| failure_from_status(&status))? {
+            partial.write_all(&piece.data).map_err(failed)?;
+            bytes += piece.data.len() as u64;
+        }
+        partial.as_file().sync_all().map_err(failed)?;
+        partial.persist_noclobber(file).map_err(|refused| failed(refused.error))?;
+    }
+    let done = format!(
+        "{path} has the metadata of {node}, {}\n  check it: vsd snapshot info {path}",
+        human::bytes(&app.style, bytes)
+    );
+    app.print_change(&format!("save the metadata of {node} in {path}"), &done);
+    Ok(Exit::Ok)
+}

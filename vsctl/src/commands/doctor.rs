@@ -1,0 +1,162 @@
+//! `vsctl doctor`: the checks of the cluster and of every node, each with its remedy.
+
+use std::time::Duration;
+
+use clap::Args;
+use futures::future::join_all;
+use vs_client::{
+    cli::complete_hint,
+    connect::{Client, channel::call},
+    json::values::{node_name, non_empty},
+};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::sanitize,
+    unit::human_duration,
+};
+use vs_wire::v1;
+
+use super::node::find::{PING_TIMEOUT, fetch_nodes};
+use crate::{
+    app::{App, now_ms},
+    output::{
+        self,
+        schema::{Column, Schema, keys, row},
+        table::paint,
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl doctor
+  vsctl doctor --fix -o wide
+
+Exits 1 when a check fails. -o wide also lists those that pass.";
+
+/// Nothing stored depends on clocks, but tokens and links expire by them.
+const CLOCK_WARN_MS: u64 = 5_000;
+const CLOCK_FAIL_MS: u64 = 600_000;
+const NODE_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Check cluster, nodes and disks, and say what to do
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct DoctorArgs {
+    /// Resume what is paused, start overdue scrubs, close secret files
+    #[arg(long)]
+    fix: bool,
+}
+
+row! {
+    struct CheckRow(check: v1::Check, node: Option<u64>) {
+        check: String = check.name,
+        status: String = check.status,
+        detail: String = check.detail,
+        remedy: Option<String> = non_empty(&check.remedy),
+        node: Option<String> = node.map(node_name),
+    }
+}
+
+static CHECKS: Schema = Schema {
+    id: "check",
+    keys: keys::<CheckRow>,
+    columns: &[
+        Column::text("status", "STATUS"),
+        Column::text("node", "NODE"),
+        Column::text("check", "CHECK"),
+        Column::text("detail", "DETAIL"),
+        Column::text("remedy", "REMEDY"),
+    ],
+};
+
+pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Result<Exit> {
+    CHECKS.check(&app.style)?;
+    let request = v1::CheckRequest { fix: fix && !app.dry_run };
+    let check = |client: Client, request| async move { client.operations().check_cluster(request).await };
+    let mut rows: Vec<_> = app
+        .query("CheckCluster", request, check)
+        .await?
+        .items
+        .into_iter()
+        .map(|check| CheckRow::new(check, None))
+        .collect();
+    let nodes = fetch_nodes(app).await?;
+    let each = nodes.iter().filter(|node| node.state != "out").map(async |node| {
+        let checks = check_node(node, request).await.unwrap_or_else(|failure| vec![not_checked(node, &failure)]);
+        checks.into_iter().map(|check| CheckRow::new(check, Some(node.id)))
+    });
+    rows.extend(join_all(each).await.into_iter().flatten());
+    if app.style.is_plain() {
+        output::write(&render_text(&rows, app))
+    } else {
+        output::list(&app.style, &CHECKS, &rows, None)
+    }?;
+    Ok(if rows.iter().any(|row| row.status == "failed") { Exit::Failed } else { Exit::Ok })
+}
+
+fn finding(name: &str, status: &str, detail: String, remedy: &str) -> v1::Check {
+    let remedy = if status == "ok" { "" } else { remedy };
+    v1::Check { name: name.to_owned(), status: status.to_owned(), detail, remedy: remedy.to_owned() }
+}
+
+async fn check_node(node: &v1::NodeInfo, request: v1::CheckRequest) -> Result<Vec<v1::Check>, Failure> {
+    let client = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await?;
+    let answer = call(NODE_TIMEOUT, client.operations().check_node(request)).await?;
+    let off_ms = now_ms().abs_diff(answer.now_ms);
+    let status = match off_ms {
+        CLOCK_FAIL_MS.. => "failed",
+        CLOCK_WARN_MS.. => "warning",
+        _ => "ok",
+    };
+    let off = human_duration(Duration::from_millis(off_ms));
+    let clock = finding(
+        "clock",
+        status,
+        format!("it differs from this machine's by {off}"),
+        "on both: `timedatectl set-ntp true`",
+    );
+    Ok([finding("reachable", "ok", format!("it answers at {}", node.addr), ""), clock]
+        .into_iter()
+        .chain(answer.items)
+        .collect())
+}
+
+fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
+    match failure.code {
+        ErrorCode::NotSupported => {
+            finding("reachable", "warning", "its vsd has no checks".to_owned(), "vsctl cluster upgrade status")
+        }
+        _ => finding(
+            "reachable",
+            "failed",
+            format!("{}: {}", node.addr, failure.what),
+            "start it; players need its node.advertise too",
+        ),
+    }
+}
+
+fn render_text(rows: &[CheckRow], app: &App) -> String {
+    let mut text = String::new();
+    for status in ["failed", "warning", "ok"] {
+        for row in
+            rows.iter().filter(|row| row.status == status && (status != "ok" || row.detail.starts_with("fixed:")))
+        {
+            let place = format!("{} {}", row.node.as_deref().unwrap_or("cluster"), row.check);
+            text += &format!(
+                "{}{}{place}: {}\n",
+                paint(&app.style, status, false),
+                " ".repeat(9 - status.len()),
+                sanitize(&row.detail)
+            );
+            text.extend(row.remedy.iter().map(|remedy| format!("{:9}→ {}\n", "", sanitize(&complete_hint(remedy)))));
+        }
+    }
+    let count = |status: &str| rows.iter().filter(|row| row.status == status).count();
+    text + &format!(
+        "{} checks: {} ok, {} with a warning, {} failed\n",
+        rows.len(),
+        count("ok"),
+        count("warning"),
+        count("failed")
+    )
+}

@@ -1,0 +1,200 @@
+//! `vsctl logs` and `vsctl events`: the last lines, and those that follow.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use clap::Args;
+use clap_complete::ArgValueCompleter;
+use futures::future::join_all;
+use vs_client::{
+    connect::{Client, FailoverClient},
+    json::values::{node_name, timestamp},
+};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::NodeId,
+    limit::PAGE_ITEMS_MAX,
+    text::{sanitize, shell_quote},
+};
+use vs_wire::v1;
+
+use super::node::find::{PING_TIMEOUT, fetch_nodes, find_node};
+use crate::{
+    app::App,
+    completion,
+    output::{
+        self,
+        schema::{Column, Schema, keys, row},
+        style::Style,
+        table::paint,
+    },
+};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Show the last log lines of all nodes, or of one
+#[derive(Args, Debug)]
+#[command(
+    after_help = "Examples:\n  vsctl logs\n  vsctl logs n2 --follow\n\nA node keeps its last 2000 lines since it started."
+)]
+pub(crate) struct LogsArgs {
+    /// Which node [default: all]
+    #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
+    node: Option<NodeId>,
+    #[command(flatten)]
+    pub(crate) tail: TailArgs,
+}
+
+/// Show what has happened in the cluster
+#[derive(Args, Debug)]
+#[command(after_help = "Examples:\n  vsctl events\n  vsctl events --follow -o jsonl")]
+pub(crate) struct EventsArgs {
+    #[command(flatten)]
+    pub(crate) tail: TailArgs,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct TailArgs {
+    /// Go on until interrupted
+    #[arg(short, long)]
+    pub(crate) follow: bool,
+    /// Begin with so many lines
+    #[arg(short = 'n', long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=i64::from(PAGE_ITEMS_MAX)))]
+    limit: u32,
+}
+
+row! {
+    pub(super) struct LineRow(line: v1::Line, node: Option<u64>) {
+        seq: u64 = line.seq,
+        at: Option<String> = timestamp(line.at_ms),
+        #[serde(skip)]
+        at_ms: u64 = line.at_ms,
+        node: Option<String> = node.map(node_name),
+        /// The level of a log line.
+        kind: String = line.kind,
+        message: String = line.message,
+        fields: BTreeMap<String, String> = line.fields.into_iter().collect(),
+    }
+}
+
+static LINES: Schema = Schema {
+    id: "seq",
+    keys: keys::<LineRow>,
+    columns: &[
+        Column::time("at", "WHEN"),
+        Column::text("node", "NODE"),
+        Column::text("kind", "KIND"),
+        Column::text("message", "MESSAGE"),
+    ],
+};
+
+impl LineRow {
+    pub(super) fn text(&self, style: &Style) -> String {
+        let at = timestamp(self.at_ms / 1_000 * 1_000).unwrap_or_default();
+        let origin = self.node.as_ref().map(|node| {
+            format!(
+                "{node} {}{} ",
+                paint(style, &self.kind, false),
+                " ".repeat(5_usize.saturating_sub(self.kind.len()))
+            )
+        });
+        let fields: String = self.fields.iter().map(|(key, value)| format!("  {key}={}", shell_quote(value))).collect();
+        format!("{at} {}{}\n", origin.unwrap_or_default(), sanitize(&format!("{}{fields}", self.message)))
+    }
+}
+
+/// Where lines come from: the log of a node, or else the events of the cluster.
+struct Source {
+    node: Option<u64>,
+    client: FailoverClient,
+    after: Option<u64>,
+    is_silent: bool,
+}
+
+impl Source {
+    async fn next(&mut self, first_lines: u32, timeout: Duration) -> Result<Vec<LineRow>, Failure> {
+        let (node, request) = (
+            self.node,
+            v1::TailRequest { after: self.after, limit: self.after.map_or(first_lines, |_| PAGE_ITEMS_MAX) },
+        );
+        let list = |client: Client, request| async move {
+            if node.is_some() {
+                client.operations().list_logs(request).await
+            } else {
+                client.operations().list_events(request).await
+            }
+        };
+        let lines = self.client.query(timeout, request, list).await?.value.items;
+        self.after = lines.last().map(|line| line.seq).or(self.after).or(Some(0));
+        Ok(lines.into_iter().map(|line| LineRow::new(line, node)).collect())
+    }
+}
+
+pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
+    tail(
+        vec![Source { node: None, client: app.cluster().clone(), after: None, is_silent: false }],
+        &args.tail,
+        app.call_timeout(),
+        app,
+    )
+    .await
+}
+
+pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
+    let all = fetch_nodes(app).await?;
+    let nodes = match args.node {
+        Some(node) => vec![find_node(&all, node)?],
+        None => all.iter().filter(|node| node.state != "out").collect(),
+    };
+    let source = |node: &v1::NodeInfo| Source {
+        node: Some(node.id),
+        client: FailoverClient::new(vec![node.addr.clone()]),
+        after: None,
+        is_silent: false,
+    };
+    tail(nodes.into_iter().map(source).collect(), &args.tail, PING_TIMEOUT, app).await
+}
+
+async fn tail(mut sources: Vec<Source>, args: &TailArgs, timeout: Duration, app: &App) -> anyhow::Result<Exit> {
+    LINES.check(&app.style)?;
+    if args.follow && app.style.is_document() {
+        return Err(Failure::new(ErrorCode::Invalid, "one document cannot go on for ever")
+            .hint("use `-o jsonl`")
+            .into());
+    }
+    let mut is_first = true;
+    loop {
+        let answers = join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
+        let (mut rows, is_hopeless) = (Vec::new(), is_first && answers.iter().all(Result::is_err));
+        for (source, answer) in sources.iter_mut().zip(answers) {
+            let was_silent = std::mem::replace(&mut source.is_silent, answer.is_err());
+            match answer {
+                Ok(lines) => rows.extend(lines),
+                Err(failure) if is_hopeless || failure.code.exit_status() == Exit::NotAllowed => {
+                    return Err(failure.into());
+                }
+                Err(failure) if !was_silent => app.print_message(&format!(
+                    "! {}: {}",
+                    source.node.map_or("events".to_owned(), node_name),
+                    failure.what
+                )),
+                Err(_) => {}
+            }
+        }
+        if sources.len() > 1 {
+            rows.sort_by_key(|row| row.at_ms);
+        }
+        let rows = &rows[if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 }..];
+        match () {
+            () if app.style.is_for_people() && app.style.columns.is_empty() => {
+                output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))
+            }
+            () if is_first => output::list(&app.style, &LINES, rows, None),
+            () => output::append(&app.style, &LINES, rows),
+        }?;
+        if !args.follow {
+            return Ok(if sources.iter().any(|source| source.is_silent) { Exit::Partial } else { Exit::Ok });
+        }
+        is_first = false;
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}

@@ -1,0 +1,275 @@
+//! `vsctl top`: nodes, consensus, jobs, videos and events on one live screen. It reads stale, so it also works without a quorum.
+
+use std::{
+    io::{self, IsTerminal},
+    time::Duration,
+};
+
+use clap::Args;
+use crossterm::event::{self, Event, KeyCode, KeyModifiers};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Color, Stylize},
+    text::{Line, Span},
+    widgets::{Block, Paragraph, Widget},
+};
+use tokio::sync::{mpsc, watch};
+use unicode_width::UnicodeWidthStr;
+use vs_client::{
+    cli::OutputFormat,
+    connect::Client,
+    json::{
+        cluster::{JobRow, MemberRow},
+        video::VideoRow,
+    },
+};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::{counted, sanitize},
+};
+use vs_wire::v1;
+
+use super::{logs::LineRow, node::find::rows_with_latency, status::show_quorum};
+use crate::{
+    app::{App, now_ms},
+    output::{self, human, style::Style},
+    tables::{
+        cluster::MEMBERS,
+        job::JOBS,
+        node::NODES,
+        video::{VIDEOS, short_id},
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl top
+  vsctl top --once
+
+Keys: 1 to 5 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.";
+
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+const REFRESH_TIMEOUT: Duration = Duration::from_secs(5);
+const PANES: [&str; 5] = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
+/// Of jobs, videos and events.
+const ROWS_MAX: u32 = 100;
+/// Columns and lines of `--once` without a terminal.
+const DEFAULT_SIZE: (u16, u16) = (120, 40);
+/// A pane with its frame and two lines.
+const PANE_LINES_MIN: u16 = 4;
+const NOTES_MAX: usize = 3;
+/// They fit into 80 columns.
+const NODE_COLUMNS: [&str; 6] = ["id", "addr", "state", "disk", "chunks", "latency"];
+
+/// Watch nodes, jobs, videos and events live
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct TopArgs {
+    /// Print one frame
+    #[arg(long)]
+    pub(crate) once: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Screen {
+    header: Vec<String>,
+    panes: [String; 5],
+    failure: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Focus {
+    pane: Option<usize>,
+    scroll: u16,
+}
+
+/// Gives the terminal back however the command ends.
+struct RawTerminal(ratatui::DefaultTerminal);
+
+impl Drop for RawTerminal {
+    fn drop(&mut self) {
+        ratatui::restore();
+    }
+}
+
+pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<Exit> {
+    if !app.style.is_for_people() || !once && !io::stdout().is_terminal() {
+        return Err(Failure::new(ErrorCode::Invalid, "`top` draws on a terminal")
+            .hint("`vsctl top --once` prints a frame, `vsctl status --json` data")
+            .into());
+    }
+    let first = fetch(app).await?;
+    if once {
+        return output::write(&first.to_text()).map(|()| Exit::Ok);
+    }
+    let (screens, mut screen) = watch::channel(first);
+    let refresh = async {
+        loop {
+            tokio::time::sleep(REFRESH_INTERVAL).await;
+            match tokio::time::timeout(REFRESH_TIMEOUT, fetch(app)).await {
+                Ok(Ok(fresh)) => drop(screens.send_replace(fresh)),
+                Ok(Err(failure)) => screens.send_modify(|old| old.failure = Some(failure.what)),
+                Err(_) => screens.send_modify(|old| old.failure = Some("no node answers".to_owned())),
+            }
+        }
+    };
+    let (mut terminal, mut focus, (sender, mut events)) =
+        (RawTerminal(ratatui::try_init()?), Focus::default(), mpsc::channel(1));
+    std::thread::spawn(move || while event::read().is_ok_and(|event| sender.blocking_send(event).is_ok()) {});
+    let mut refresh = std::pin::pin!(refresh);
+    loop {
+        terminal.0.draw(|frame| screen.borrow_and_update().draw(focus, app.style.color, frame.buffer_mut()))?;
+        let event = tokio::select! { () = &mut refresh => None, _ = screen.changed() => continue, event = events.recv() => event };
+        let key = match event {
+            Some(Event::Key(key)) => key,
+            Some(_) => continue,
+            None => return Ok(Exit::Ok),
+        };
+        focus = match key.code {
+            KeyCode::Char('c') if key.modifiers == KeyModifiers::CONTROL => return Ok(Exit::Interrupted),
+            KeyCode::Char('q') => return Ok(Exit::Ok),
+            KeyCode::Char(digit @ '1'..='5') => Focus { pane: Some(digit as usize - '1' as usize), scroll: 0 },
+            KeyCode::Tab => Focus {
+                pane: Some(focus.pane.map_or(0, |pane| pane + 1)).filter(|pane| *pane < PANES.len()),
+                scroll: 0,
+            },
+            KeyCode::Char('0') | KeyCode::Esc => Focus::default(),
+            KeyCode::Down
+                if focus.pane.is_some_and(|pane| {
+                    usize::from(focus.scroll) + 1 < screen.borrow().panes[pane].lines().count()
+                }) =>
+            {
+                Focus { scroll: focus.scroll + 1, ..focus }
+            }
+            KeyCode::Up => Focus { scroll: focus.scroll.saturating_sub(1), ..focus },
+            _ => focus,
+        };
+    }
+}
+
+async fn fetch(app: &App) -> Result<Screen, Failure> {
+    let (consistency, limit) = (v1::Consistency::Stale.into(), ROWS_MAX);
+    let jobs = v1::ListJobsRequest { consistency, limit, ..Default::default() };
+    let videos = v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
+    let (mut status, jobs, videos, events) = tokio::try_join!(
+        app.stale_status(),
+        app.query("ListJobs", jobs, |client: Client, request| async move { client.admin().list_jobs(request).await }),
+        app.query(
+            "ListVideos",
+            videos,
+            |client: Client, request| async move { client.meta().list_videos(request).await }
+        ),
+        app.query("ListEvents", v1::TailRequest { after: None, limit }, |client: Client, request| async move {
+            client.operations().list_events(request).await
+        }),
+    )?;
+    status.nodes.retain(|node| !node.hidden);
+    let style = &Style {
+        color: false,
+        format: OutputFormat::Table,
+        columns: Vec::new(),
+        now_ms: now_ms(),
+        ..app.style.clone()
+    };
+    let cluster = status.cluster.unwrap_or_default();
+    let summary = format!(
+        "cluster   {} · {} · {} on disk · {} in flight",
+        short_id(&status.cluster_id),
+        counted(status.videos_by_status.values().sum::<u64>(), "video"),
+        human::bytes(style, status.physical_bytes),
+        counted(status.open_sessions, "upload"),
+    );
+    let notes = status.notes.iter().take(NOTES_MAX).map(|note| format!("! {}", sanitize(note)));
+    let panes = [
+        output::table(
+            &Style { columns: NODE_COLUMNS.map(str::to_owned).into(), ..style.clone() },
+            &NODES,
+            &rows_with_latency(&status.nodes, app).await,
+        ),
+        output::table(
+            style,
+            &MEMBERS,
+            &Vec::from_iter(cluster.members.iter().map(|member| MemberRow::new(member, cluster.leader))),
+        ),
+        if jobs.items.is_empty() {
+            "none".to_owned()
+        } else {
+            output::table(style, &JOBS, &Vec::from_iter(jobs.items.iter().map(JobRow::new)))
+        },
+        output::table(style, &VIDEOS, &Vec::from_iter(videos.items.iter().map(VideoRow::new))),
+        events.items.into_iter().rev().map(|line| LineRow::new(line, None).text(style)).collect(),
+    ];
+    Ok(Screen { header: [summary, show_quorum(&cluster)].into_iter().chain(notes).collect(), panes, failure: None })
+}
+
+impl Screen {
+    fn draw(&self, focus: Focus, color: bool, to: &mut Buffer) {
+        let mut area = to.area;
+        let mut take = |lines: u16| {
+            let taken = Rect { height: lines.min(area.height), ..area };
+            (area.y, area.height) = (taken.bottom(), area.height - taken.height);
+            taken
+        };
+        let failure = self.failure.as_ref().map(|what| format!("! this is the last state seen: {}", sanitize(what)));
+        self.header.iter().chain(&failure).for_each(|text| painted(text, color).render(take(1), to));
+        let left = to.area.bottom() - take(0).y;
+        for (nth, lines) in self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0) {
+            let text: Vec<_> = self.panes[nth].lines().map(|text| painted(text, color)).collect();
+            let frame = Block::bordered().title(format!(" {} {} ", nth + 1, PANES[nth]).bold());
+            let frame = if nth == focus.pane.unwrap_or(PANES.len() - 1) {
+                frame.title_bottom(" 1-5 enlarge · 0 all · q quit ")
+            } else {
+                frame
+            };
+            Paragraph::new(text).scroll((focus.scroll, 0)).block(frame).render(take(lines), to);
+        }
+    }
+
+    /// Panes get their least height in order, and then a line each until they show all. Those that do not fit are left out.
+    fn heights(&self, focus: Focus, mut left: u16) -> [u16; 5] {
+        if let Some(pane) = focus.pane {
+            return std::array::from_fn(|nth| if nth == pane { left } else { 0 });
+        }
+        let wanted = self.panes.each_ref().map(|text| u16::try_from(text.lines().count() + 2).unwrap_or(u16::MAX));
+        let mut heights = wanted.map(|lines| {
+            let least = lines.min(PANE_LINES_MIN);
+            left.checked_sub(least).map_or(0, |rest| {
+                left = rest;
+                least
+            })
+        });
+        for _ in 0..left {
+            let growing = heights.iter_mut().zip(wanted).filter(|(lines, wanted)| (1..*wanted).contains(*lines));
+            growing.map(|(lines, _)| lines).min().into_iter().for_each(|lines| *lines += 1);
+        }
+        heights
+    }
+
+    fn to_text(&self) -> String {
+        let size = crossterm::terminal::size().ok().filter(|(columns, _)| io::stdout().is_terminal() && *columns > 0);
+        let (columns, lines) = size.unwrap_or(DEFAULT_SIZE);
+        let mut buffer = Buffer::empty(Rect::new(0, 0, columns, lines.saturating_sub(1)));
+        self.draw(Focus::default(), false, &mut buffer);
+        let line = |cells: &[ratatui::buffer::Cell]| {
+            // the cell behind a wide character is part of it
+            let is_covered = std::iter::once(false).chain(cells.iter().map(|cell| cell.symbol().width() > 1));
+            String::from_iter(
+                cells.iter().zip(is_covered).filter(|(_, is_covered)| !is_covered).map(|(cell, _)| cell.symbol()),
+            )
+            .trim_end()
+            .to_owned()
+        };
+        Vec::from_iter(buffer.content.chunks(columns.into()).map(line)).join("\n").trim_end().to_owned() + "\n"
+    }
+}
+
+fn painted(text: &str, color: bool) -> Line<'_> {
+    let word = |word: &'_ str| match word.trim_end() {
+        _ if !color => Color::Reset,
+        _ if text.starts_with('!') => Color::Yellow,
+        "LEADER" => Color::Cyan,
+        word => output::table::state_color(word).map_or(Color::Reset, Color::Indexed),
+    };
+    text.split_inclusive(' ').map(|part| Span::from(part).fg(word(part))).collect()
+}

@@ -1,0 +1,100 @@
+//! `vsctl cluster upgrade …`: how far an upgrade is, and whether there is a way back.
+
+use clap::Subcommand;
+use serde_json::{Map, Value};
+use vs_client::{
+    connect::Client,
+    json::values::{node_name, timestamp},
+};
+use vs_core::error::Exit;
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    output::{
+        self, human,
+        schema::{Schema, keys, row},
+        style::Style,
+    },
+};
+
+/// The first version that a cluster waits for: before it, versions rose at once.
+const FIRST_HELD_VERSION: u32 = 8;
+
+/// Follow an upgrade, or end the way back
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade finish")]
+pub(crate) enum UpgradeCommand {
+    /// Show the versions, and until when nodes can go back
+    #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade status -o json")]
+    Status,
+    /// Raise the cluster version now; asks first
+    #[command(after_help = "Examples:\n  vsctl cluster upgrade finish\n  vsctl cluster upgrade finish --yes")]
+    Finish,
+}
+
+row! {
+    struct UpgradeRow(status: &v1::UpgradeStatus) {
+        cluster_version: u32 = status.cluster_version,
+        newest_version: u32 = newest(status),
+        nodes: Map<String, Value> = nodes(status),
+        can_go_back: bool = newest(status) == status.cluster_version + 1 && newest(status) >= FIRST_HELD_VERSION,
+        raised_at: Option<String> = timestamp(status.raised_at_ms),
+    }
+}
+
+static UPGRADE: Schema = Schema { id: "cluster_version", keys: keys::<UpgradeRow>, columns: &[] };
+
+fn newest(status: &v1::UpgradeStatus) -> u32 {
+    status.node_versions.values().copied().max().unwrap_or(0)
+}
+
+fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
+    let sorted = std::collections::BTreeMap::from_iter(&status.node_versions);
+    sorted.into_iter().map(|(node, version)| (node_name(*node), (*version).into())).collect()
+}
+
+pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Exit> {
+    UPGRADE.check(&app.style)?;
+    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
+    let mut status = app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await?;
+    if matches!(command, UpgradeCommand::Finish) && status.cluster_version < newest(&status) {
+        let change = format!(
+            "raise the cluster version to {}, so that no node can go back to the release before",
+            newest(&status)
+        );
+        if app.dry_run {
+            app.print_plan(&format!("plan: {change}"));
+        } else {
+            app.confirm(&format!("{change}?")).await?;
+            let finish = |client: Client, request| async move { client.operations().finish_upgrade(request).await };
+            status = app.query("FinishUpgrade", v1::GetUpgradeRequest {}, finish).await?;
+        }
+    }
+    let row = UpgradeRow::new(&status);
+    output::item(&app.style, &UPGRADE, &row, |_, style| render_text(&row, status.raised_at_ms, style))
+        .map(|()| Exit::Ok)
+}
+
+fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> String {
+    let nodes: Vec<_> = row.nodes.iter().map(|(node, version)| format!("{node} {version}")).collect();
+    let older: Vec<_> = row
+        .nodes
+        .iter()
+        .filter(|(_, version)| **version != row.newest_version)
+        .map(|(node, _)| node.as_str())
+        .collect();
+    let next = match raised_at_ms {
+        Some(at_ms) => {
+            format!("the cluster version rises {}, or with `vsctl cluster upgrade finish`", human::when(style, at_ms))
+        }
+        None if older.is_empty() => "nothing: the upgrade is complete".to_owned(),
+        None => format!("upgrade {}, one at a time", older.join(" ")),
+    };
+    let back = if row.can_go_back { "possible until the cluster version rises" } else { "not possible" };
+    format!(
+        "cluster version  {}\nnodes can run    {}\ngoing back       {back}\nnext             {next}\n",
+        row.cluster_version,
+        nodes.join(" · ")
+    )
+}

@@ -1,0 +1,105 @@
+//! Accounts, tokens, links and entries of the audit log.
+
+use serde_json::Value;
+use vs_client::json::values::{node_name, non_empty, timestamp};
+use vs_wire::v1;
+
+use crate::output::{
+    human::{self, comma_separated},
+    schema::{Column, Schema, keys, row},
+    style::Style,
+};
+
+row! {
+    pub(crate) struct AccountRow(account: &v1::Account) {
+        name: String = account.name.clone(),
+        role: Option<String> = non_empty(&account.role),
+        has_password: bool = account.has_password,
+        quota_bytes: Option<u64> = account.quota_bytes,
+        used_bytes: u64 = account.used_bytes,
+        created_at: Option<String> = timestamp(account.created_at_ms),
+    }
+}
+
+pub(crate) static ACCOUNTS: Schema = Schema {
+    id: "name",
+    keys: keys::<AccountRow>,
+    columns: &[
+        Column::text("name", "NAME"),
+        Column::text("role", "ROLE"),
+        Column::custom("has_password", "PASSWORD", |account, _| {
+            if account["has_password"] == true { "set" } else { human::NOTHING }.to_owned()
+        }),
+        Column::bytes("used_bytes", "USED"),
+        Column::bytes("quota_bytes", "QUOTA"),
+        Column::time("created_at", "CREATED"),
+    ],
+};
+
+row! {
+    pub(crate) struct TokenRow(token: &v1::TokenInfo, secret: Option<String>) {
+        id: String = token.id.clone(),
+        kind: String = token.kind.clone(),
+        state: String = token.state.clone(),
+        user: Option<String> = non_empty(&token.account),
+        label: String = token.label.clone(),
+        scopes: Vec<String> = token.scopes.clone(),
+        video_id: Option<String> = non_empty(&token.video),
+        created_at: Option<String> = timestamp(token.created_at_ms),
+        expires_at: Option<String> = timestamp(token.expires_at_ms),
+        /// The token or the URL, only when it is made.
+        secret: Option<String> = secret,
+    }
+}
+
+pub(crate) static TOKENS: Schema = Schema {
+    id: "id",
+    keys: keys::<TokenRow>,
+    columns: &[
+        Column::text("id", "ID"),
+        Column::text("kind", "KIND"),
+        Column::text("state", "STATE"),
+        Column::text("user", "USER"),
+        Column::custom("scopes", "SCOPES", |token, _| comma_separated(token, "scopes")),
+        Column::time("expires_at", "EXPIRES"),
+        Column::text("label", "LABEL"),
+        Column::text("video_id", "VIDEO").wide(),
+        Column::time("created_at", "CREATED").wide(),
+    ],
+};
+
+row! {
+    pub(crate) struct AuditRow(entry: &v1::AuditEntry) {
+        at: Option<String> = timestamp(entry.at_ms),
+        user: Option<String> = non_empty(&entry.who),
+        token: Option<String> = non_empty(&entry.token),
+        from: String = entry.from.clone(),
+        node: String = node_name(entry.node),
+        action: String = entry.action.clone(),
+        subject: Option<String> = non_empty(&entry.subject),
+        outcome: String = entry.outcome.clone(),
+        count: u64 = entry.count,
+    }
+}
+
+pub(crate) static AUDIT: Schema = Schema {
+    id: "at",
+    keys: keys::<AuditRow>,
+    columns: &[
+        Column::time("at", "WHEN"),
+        Column::text("user", "USER"),
+        Column::text("token", "TOKEN").wide(),
+        Column::text("from", "FROM"),
+        Column::text("node", "NODE").wide(),
+        Column::text("action", "ACTION"),
+        Column::custom("outcome", "OUTCOME", show_outcome),
+        Column::text("subject", "SUBJECT"),
+    ],
+};
+
+fn show_outcome(entry: &Value, _: &Style) -> String {
+    match (human::text(entry, "outcome"), human::number(entry, "count")) {
+        (outcome, 0 | 1) => outcome,
+        (outcome, count) => format!("{outcome} ×{count}"),
+    }
+}

@@ -1,0 +1,97 @@
+//! What goes into the audit log. Strangers can cause refusals, so those are written at a limited rate and counted together.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use super::limits::RateLimit;
+use crate::meta::{
+    Command,
+    table::{AuditEntry, AuditFacts},
+};
+
+const REFUSALS_PER_HOUR: u64 = 500;
+/// Further kinds of refusals are counted as one entry without details.
+const WAITING_MAX: usize = 200;
+
+#[derive(Debug)]
+pub struct RefusalQueue {
+    waiting: BTreeMap<AuditFacts, AuditEntry>,
+    rate: RateLimit<()>,
+}
+
+impl Default for RefusalQueue {
+    fn default() -> Self {
+        Self { waiting: BTreeMap::new(), rate: RateLimit::new(REFUSALS_PER_HOUR, Duration::from_secs(3_600)) }
+    }
+}
+
+impl RefusalQueue {
+    pub fn push(&mut self, mut entry: AuditEntry) {
+        if self.waiting.len() >= WAITING_MAX && !self.waiting.contains_key(&entry.facts) {
+            entry.facts = AuditFacts {
+                action: "various".to_owned(),
+                outcome: entry.facts.outcome,
+                is_refusal: true,
+                ..Default::default()
+            };
+        }
+        self.waiting.entry(entry.facts.clone()).and_modify(|first| first.count += 1).or_insert(entry);
+    }
+
+    /// The oldest one, if it may be written now.
+    pub fn pop(&mut self, now: Duration) -> Option<AuditEntry> {
+        let oldest = self.waiting.values().min_by_key(|entry| entry.wall_ms)?.facts.clone();
+        self.rate.try_take(&(), now).ok()?;
+        self.waiting.remove(&oldest)
+    }
+}
+
+/// What a command of a client changes. None for those that only serve other ones, or that their service describes.
+#[must_use]
+pub fn subject_of(command: &Command) -> Option<String> {
+    Some(match command {
+        Command::VideoEdit { video, .. } => format!("{video} edit"),
+        Command::VideoTrash { video } => format!("{video} trash"),
+        Command::VideoRestore { video } => format!("{video} restore"),
+        Command::VideoPurge { video } => format!("{video} purge"),
+        Command::RedundancySet { video, redundancy } => format!("{video} {redundancy:?}"),
+        Command::UploadBegin(begin) => format!("{} {}", begin.upload, begin.title),
+        Command::UploadReceived { upload, .. } | Command::UploadAbort { upload } => upload.to_string(),
+        Command::EncodeRequest { asset, renditions, .. } => format!("{asset} {}", renditions.join(",")),
+        Command::TrackRemove { asset, track } => format!("{asset} {track}"),
+        Command::NodeSet { node, .. } | Command::NodeRemove { node, .. } | Command::NodeHide { node } => {
+            node.to_string()
+        }
+        Command::NodeSetDesiredState { node, desired_state } => format!("{node} {desired_state:?}"),
+        Command::JobControl { job, action } => format!("{job} {action:?}"),
+        Command::SettingSet { name, value } => format!("{name} = {value}"),
+        Command::SettingReset { name } => format!("{name} = default"),
+        Command::Upgrade { version } => format!("version {version}"),
+        Command::BackupDone => "backup".to_owned(),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flood_of_refusals_is_counted_whole_in_few_entries() {
+        let (mut queue, mut written) = (RefusalQueue::default(), Vec::new());
+        for second in 0..7_200 {
+            for nth in (0..10).filter(|_| second < 3_600) {
+                let facts = AuditFacts { from: format!("{second}.{nth}"), ..Default::default() };
+                queue.push(AuditEntry {
+                    id: uuid::Uuid::nil(),
+                    wall_ms: second,
+                    node: vs_core::id::NodeId(1),
+                    facts,
+                    count: 1,
+                });
+            }
+            written.extend(std::iter::from_fn(|| queue.pop(Duration::from_secs(second))));
+        }
+        assert_eq!(written.iter().map(|entry| entry.count).sum::<u64>(), 36_000);
+        assert!(written.len() < 1_300, "{}", written.len());
+    }
+}

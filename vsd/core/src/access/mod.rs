@@ -1,0 +1,6 @@
+//! Who may do what, and how often.
+
+pub mod audit;
+pub mod caller;
+pub mod limits;
+pub mod routes;

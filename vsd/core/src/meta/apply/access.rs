@@ -1,0 +1,81 @@
+//! Applies an [`AccessCommand`]. Here are the stages of TLS and the audit log.
+
+use vs_core::hash::Hash;
+
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, reject};
+use crate::meta::{
+    access_command::AccessCommand,
+    table::{
+        audit::{AUDIT_BATCH_MAX, Audit, AuditEntry},
+        rejection::{Reason, Subject},
+        response::Response,
+        security::{Security, SecurityRecord, TlsStage},
+    },
+};
+
+impl ApplyContext<'_, '_> {
+    pub(crate) fn access(&mut self, command: &AccessCommand) -> ApplyResult {
+        match (command, self.view().security()?) {
+            (AccessCommand::Secure { authority, replaces, goal }, known) => {
+                self.secure(known, *authority, *replaces, *goal)
+            }
+            (AccessCommand::AdminToken { account, hash }, _) => self.admin_token(*account, *hash),
+            (_, None) => reject(Reason::NotSecured),
+            (AccessCommand::StageReached { node, authority, stage }, Some(mut record)) => {
+                if record.authority != *authority {
+                    return reject(Reason::OtherAuthority);
+                }
+                record.reached.entry(*node).and_modify(|known| *known = (*known).max(*stage)).or_insert(*stage);
+                self.advance_stage(record)
+            }
+            (AccessCommand::AccountAdd { account, name, changes }, _) => self.account_add(*account, name, changes),
+            (AccessCommand::AccountSet { account, changes, by_token }, _) => {
+                self.account_set(*account, changes, *by_token)
+            }
+            (AccessCommand::AccountRemove { account }, _) => self.account_remove(*account),
+            (AccessCommand::TokenAdd(token), _) => self.token_add(token),
+            (AccessCommand::TokenRevoke { hash }, _) => self.token_revoke(*hash),
+            (AccessCommand::TokenUse { hash, key }, _) => self.token_use(*hash, *key),
+            (AccessCommand::ViewersSet { video, viewers }, _) => return self.viewers_set(*video, viewers.as_ref()),
+            (AccessCommand::Audit { entries }, _) => self.audit(entries),
+        }?;
+        Ok(Response::Done)
+    }
+
+    fn secure(
+        &mut self,
+        known: Option<SecurityRecord>,
+        authority: Hash,
+        replaces: Option<Hash>,
+        goal: TlsStage,
+    ) -> Result<(), ApplyError> {
+        let mut record =
+            known.unwrap_or(SecurityRecord { authority, stage: TlsStage::Accepting, goal, reached: [].into() });
+        if record.authority != authority {
+            if replaces != Some(record.authority) {
+                return reject(Reason::OtherAuthority);
+            }
+            record.reached.clear();
+        }
+        self.advance_stage(SecurityRecord { authority, goal: goal.max(record.goal), ..record })
+    }
+
+    fn advance_stage(&mut self, mut record: SecurityRecord) -> Result<(), ApplyError> {
+        for next in [TlsStage::Dialing, TlsStage::Required] {
+            if record.stage < next && next <= record.goal && self.view().nodes_behind(&record)?.is_empty() {
+                record.stage = next;
+            }
+        }
+        self.txn.put::<Security>(&(), &record);
+        Ok(())
+    }
+
+    fn audit(&mut self, entries: &[AuditEntry]) -> Result<(), ApplyError> {
+        check_count(Subject::AuditEntries, entries.len(), AUDIT_BATCH_MAX)?;
+        for old in self.view().expired_audit(self.wall_ms)? {
+            self.txn.delete::<Audit>(&(!old.wall_ms, old.id));
+        }
+        entries.iter().for_each(|entry| self.txn.put::<Audit>(&(!entry.wall_ms, entry.id), entry));
+        Ok(())
+    }
+}

@@ -1,0 +1,130 @@
+//! Accounts and their quotas. Invariant: a cluster with accounts has an admin.
+
+use vs_core::{hash::Hash, id::AccountId};
+
+use super::context::{ApplyContext, ApplyError, check_count, reject};
+use crate::meta::{
+    access_command::AccountChanges,
+    table::{
+        accounts::{
+            ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, FIRST_ACCOUNT, NAME_CHARS_MAX, OPEN_UPLOADS_MAX,
+            VideoAccess,
+        },
+        rejection::{Reason, Subject},
+        tokens::{Grant, TokenRecord},
+        uploads::UploadRecord,
+    },
+};
+
+impl ApplyContext<'_, '_> {
+    pub(super) fn admin_token(&mut self, new: AccountId, hash: Hash) -> Result<(), ApplyError> {
+        let oldest = self.oldest_admin()?;
+        if oldest.is_none() {
+            self.account_add(
+                new,
+                FIRST_ACCOUNT,
+                &AccountChanges { role: Some(AccountRole::Admin), ..Default::default() },
+            )?;
+        }
+        self.token_add(&TokenRecord::new(
+            hash,
+            Grant::Api { scopes: AccountRole::Admin.scopes() },
+            oldest.or(Some(new)),
+            "set-up",
+        ))
+    }
+
+    pub(super) fn account_add(
+        &mut self,
+        id: AccountId,
+        name: &str,
+        changes: &AccountChanges,
+    ) -> Result<(), ApplyError> {
+        let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
+        if !(1..=NAME_CHARS_MAX).contains(&name.len()) || !name.chars().all(is_allowed) {
+            return reject(Reason::InvalidAccountName { limit: NAME_CHARS_MAX });
+        }
+        let others = self.view().accounts()?;
+        if let Some(other) = others.iter().find(|other| other.name == name || other.id == id) {
+            return reject(Reason::AccountExists { name: other.name.clone() });
+        }
+        check_count(Subject::Accounts, others.len() + 1, ACCOUNTS_MAX)?;
+        let account = AccountRecord {
+            id,
+            name: name.to_owned(),
+            role: AccountRole::Viewer,
+            password_hash: None,
+            quota_bytes: None,
+            created_ms: self.wall_ms,
+            video_bytes: 0,
+            upload_bytes: [].into(),
+        };
+        self.txn.put::<Accounts>(&id, &account);
+        self.account_set(id, changes, None)
+    }
+
+    pub(super) fn account_set(
+        &mut self,
+        id: AccountId,
+        changes: &AccountChanges,
+        by_token: Option<Hash>,
+    ) -> Result<(), ApplyError> {
+        let mut account = self.require_account(id)?;
+        account.role = changes.role.unwrap_or(account.role);
+        account.quota_bytes = changes.quota_bytes.or(account.quota_bytes).filter(|bytes| *bytes > 0);
+        if changes.password_hash.is_some() {
+            account.password_hash.clone_from(&changes.password_hash);
+            self.revoke_tokens_of(id, |token| token.grant == Grant::Session && Some(token.hash) != by_token)?;
+        }
+        self.txn.put::<Accounts>(&id, &account);
+        self.check_has_admin()
+    }
+
+    pub(super) fn account_remove(&mut self, id: AccountId) -> Result<(), ApplyError> {
+        self.require_account(id)?;
+        self.revoke_tokens_of(id, |_| true)?;
+        self.txn.delete::<Accounts>(&id);
+        self.check_has_admin()
+    }
+
+    /// Counts an upload of this length against the quota of its owner.
+    pub(super) fn reserve_quota(&mut self, upload: &UploadRecord, bytes: u64) -> Result<(), ApplyError> {
+        let Some(mut account) = self.view().owner(&upload.access)? else { return Ok(()) };
+        if account.upload_bytes.remove(&upload.id).is_some_and(|reserved| reserved >= bytes) {
+            return Ok(());
+        }
+        let used = account.used_bytes();
+        if let Some(quota) = account.quota_bytes.filter(|quota| used.saturating_add(bytes.max(1)) > *quota) {
+            return reject(Reason::OverQuota { used, quota });
+        }
+        account.upload_bytes.insert(upload.id, bytes);
+        check_count(Subject::OpenUploads, account.upload_bytes.len(), OPEN_UPLOADS_MAX)?;
+        self.txn.put::<Accounts>(&account.id, &account);
+        Ok(())
+    }
+
+    pub(super) fn update_usage(
+        &mut self,
+        of: &VideoAccess,
+        update: impl FnOnce(&mut AccountRecord),
+    ) -> Result<(), ApplyError> {
+        if let Some(mut account) = self.view().owner(of)? {
+            update(&mut account);
+            self.txn.put::<Accounts>(&account.id, &account);
+        }
+        Ok(())
+    }
+
+    pub(super) fn require_account(&self, id: AccountId) -> Result<AccountRecord, ApplyError> {
+        self.view().account(id)?.map_or_else(|| reject(Reason::NoAccount), Ok)
+    }
+
+    fn oldest_admin(&self) -> Result<Option<AccountId>, ApplyError> {
+        let admins = self.view().accounts()?.into_iter().filter(|account| account.role == AccountRole::Admin);
+        Ok(admins.min_by_key(|admin| admin.created_ms).map(|admin| admin.id))
+    }
+
+    fn check_has_admin(&self) -> Result<(), ApplyError> {
+        if self.oldest_admin()?.is_some() { Ok(()) } else { reject(Reason::LastAdmin) }
+    }
+}

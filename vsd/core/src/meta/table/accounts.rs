@@ -1,0 +1,121 @@
+//! Accounts, their roles and quotas, and who may see a video.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    str::FromStr,
+};
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{AccountId, UploadId},
+};
+
+use crate::meta::table_def::TableDef;
+
+pub const ACCOUNTS_MAX: usize = 1_000;
+pub const NAME_CHARS_MAX: usize = 64;
+/// Of one account.
+pub const OPEN_UPLOADS_MAX: usize = 1_000;
+/// The account that a cluster gets with its authority.
+pub const FIRST_ACCOUNT: &str = "admin";
+
+macro_rules! words {
+    ($(#[$doc:meta])* $type:ident, $noun:literal: $($name:ident = $text:literal),*) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+        pub enum $type { $(#[serde(rename = $text)] $name,)* }
+
+        impl fmt::Display for $type {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str(match self { $(Self::$name => $text,)* })
+            }
+        }
+
+        impl FromStr for $type {
+            type Err = Failure;
+
+            fn from_str(text: &str) -> Result<Self, Failure> {
+                match text {
+                    $($text => Ok(Self::$name),)*
+                    _ => Err(Failure::new(ErrorCode::Invalid, format!("`{text}` is no {}", $noun)).hint([$($text),*].join(", "))),
+                }
+            }
+        }
+    };
+}
+
+words!(
+    /// A permission. A token has those of its scopes that the role of its account has too.
+    Scope, "scope": Read = "read", Upload = "upload", Metrics = "metrics", Operate = "operate", Admin = "admin"
+);
+words!(AccountRole, "role": Viewer = "viewer", Uploader = "uploader", Operator = "operator", Admin = "admin");
+
+impl AccountRole {
+    #[must_use]
+    pub fn scopes(self) -> BTreeSet<Scope> {
+        let all = [Scope::Read, Scope::Upload, Scope::Metrics, Scope::Operate, Scope::Admin];
+        all.into_iter().filter(|scope| scope.lowest_role() <= self).collect()
+    }
+}
+
+impl Scope {
+    #[must_use]
+    pub fn lowest_role(self) -> AccountRole {
+        match self {
+            Self::Read => AccountRole::Viewer,
+            Self::Upload => AccountRole::Uploader,
+            Self::Metrics | Self::Operate => AccountRole::Operator,
+            Self::Admin => AccountRole::Admin,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountRecord {
+    pub id: AccountId,
+    pub name: String,
+    pub role: AccountRole,
+    /// Argon2id, in the PHC string format.
+    pub password_hash: Option<String>,
+    pub quota_bytes: Option<u64>,
+    pub created_ms: u64,
+    /// Of the uploaded files of its videos.
+    pub video_bytes: u64,
+    /// Of each of its uploads that is no video yet.
+    pub upload_bytes: BTreeMap<UploadId, u64>,
+}
+
+impl AccountRecord {
+    #[must_use]
+    pub fn used_bytes(&self) -> u64 {
+        self.upload_bytes.values().fold(self.video_bytes, |sum, bytes| sum.saturating_add(*bytes))
+    }
+}
+
+/// Whose a video or an upload is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VideoAccess {
+    pub owner: Option<AccountId>,
+    /// Who sees it besides its owner and operators. None: every account.
+    pub viewers: Option<BTreeSet<AccountId>>,
+    /// Of an upload: only a video of its owner can be its duplicate, so that it neither reveals nor restores another's.
+    pub is_confined: bool,
+}
+
+impl VideoAccess {
+    /// Then it is not stored, as before command version 8.
+    #[must_use]
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+pub(crate) struct Accounts;
+
+impl TableDef for Accounts {
+    const TAG: u8 = 0x61;
+    type Id = AccountId;
+    type Value = AccountRecord;
+}

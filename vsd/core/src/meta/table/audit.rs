@@ -1,0 +1,43 @@
+//! The audit log, newest first. Entries are kept for `audit.keep`.
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::id::NodeId;
+
+use crate::meta::table_def::TableDef;
+
+/// In one command.
+pub const AUDIT_BATCH_MAX: usize = 500;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct AuditFacts {
+    /// The name that the account had then.
+    pub who: String,
+    /// The id of its token.
+    pub token: String,
+    pub from: String,
+    pub action: String,
+    pub subject: String,
+    /// `ok`, `unknown` or an error code.
+    pub outcome: String,
+    pub is_refusal: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuditEntry {
+    /// Drawn by the node, so that a retry is the same entry.
+    pub id: Uuid,
+    pub wall_ms: u64,
+    pub node: NodeId,
+    pub facts: AuditFacts,
+    pub count: u64,
+}
+
+pub(crate) struct Audit;
+
+impl TableDef for Audit {
+    const TAG: u8 = 0x63;
+    /// The inverted time, and the id.
+    type Id = (u64, Uuid);
+    type Value = AuditEntry;
+}

@@ -1,0 +1,37 @@
+//! The cluster's certificate authority, and its way from plain connections to TLS. The authority's key is not in the state.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use vs_core::{hash::Hash, id::NodeId};
+
+use crate::meta::table_def::TableDef;
+
+/// A stage begins when all nodes have reached the one before, so no node is ever shut out. There is no way back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TlsStage {
+    /// Nodes also accept TLS.
+    Accepting,
+    /// Nodes connect to each other over TLS.
+    Dialing,
+    /// Nodes refuse plain connections, and callers without a token.
+    Required,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SecurityRecord {
+    /// SHA-256 of its certificate.
+    pub authority: Hash,
+    pub stage: TlsStage,
+    pub goal: TlsStage,
+    pub reached: BTreeMap<NodeId, TlsStage>,
+}
+
+pub(crate) struct Security;
+
+impl TableDef for Security {
+    const TAG: u8 = 0x60;
+    type Id = ();
+    type Value = SecurityRecord;
+}

@@ -1,0 +1,155 @@
+//! Passwords: Argon2id with OWASP's parameters, and limits on guessing.
+
+use std::{
+    net::IpAddr,
+    sync::{
+        Mutex,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::{Duration, Instant},
+};
+
+use argon2::{
+    Argon2,
+    password_hash::{PasswordHasher, PasswordVerifier, phc::PasswordHash},
+};
+use tokio::sync::Semaphore;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+};
+use vsd_core::{
+    access::limits::{RateLimit, address_group},
+    meta::{
+        AccessCommand,
+        table::{AccountRecord, Grant, TokenRecord},
+    },
+};
+
+use crate::{
+    caller::{audit, this_request},
+    meta::{CommandOrigin, handle::Meta},
+    metrics::Metrics,
+    raft::peers::lock,
+    rpc::internal_error,
+    system::{as_millis, wall_ms},
+};
+
+pub(crate) const SESSION_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
+const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 8..=1_024;
+/// An account takes more failures than one address can cause, so that a single stranger cannot lock it.
+const ACCOUNT_FACTOR: u64 = 4;
+
+/// Each hash takes 19 MiB and a core.
+static HASHING: Semaphore = Semaphore::const_new(2);
+
+#[derive(Debug)]
+pub(crate) struct Passwords {
+    began: Instant,
+    failures: Mutex<(RateLimit<Option<IpAddr>>, RateLimit<Hash>)>,
+    right: AtomicU64,
+    wrong: AtomicU64,
+    limited: AtomicU64,
+}
+
+impl Passwords {
+    pub(crate) fn new(failures_per_min: u64) -> Self {
+        let minute = Duration::from_secs(60);
+        let failures = (
+            RateLimit::new(failures_per_min, minute),
+            RateLimit::new(failures_per_min.saturating_mul(ACCOUNT_FACTOR), minute),
+        );
+        Self { began: Instant::now(), failures: failures.into(), right: 0.into(), wrong: 0.into(), limited: 0.into() }
+    }
+
+    /// Opens a session for the secret with this hash.
+    pub(crate) async fn login(
+        &self,
+        meta: &Meta,
+        name: &str,
+        password: String,
+        hash: Hash,
+        label: &str,
+    ) -> Result<(), Failure> {
+        let account = self.verify(meta, name, password).await?;
+        let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
+        let session = TokenRecord { expires_ms, ..TokenRecord::new(hash, Grant::Session, Some(account.id), label) };
+        let state = meta.change(CommandOrigin::Node, AccessCommand::TokenAdd(session), false).await?;
+        // a new password ends only the sessions that were there
+        if state.view().account(account.id).map_err(internal_error)?.and_then(|now| now.password_hash)
+            != account.password_hash
+        {
+            meta.change(CommandOrigin::Node, AccessCommand::TokenRevoke { hash }, false).await?;
+            return Err(wrong_password());
+        }
+        Ok(())
+    }
+
+    /// Takes as long, and says the same, whether or not the account exists.
+    pub(super) async fn verify(&self, meta: &Meta, name: &str, password: String) -> Result<AccountRecord, Failure> {
+        let name = name.trim().to_ascii_lowercase();
+        let account = meta.read().await?.view().account_named(&name).map_err(internal_error)?;
+        // an unknown name may be a password in the wrong field
+        audit(if account.is_some() { &name } else { "an unknown name" });
+        let (from, name, now) =
+            (this_request().from.map(address_group), Hash::of(name.as_bytes()), self.began.elapsed());
+        let taken = lock(&self.failures).0.try_take(&from, now);
+        taken.and_then(|()| lock(&self.failures).1.try_take(&name, now)).map_err(|wait| {
+            self.limited.fetch_add(1, Relaxed);
+            Failure::new(ErrorCode::Limited, "too many wrong passwords")
+                .hint(format!("try again in {} s", wait.as_secs() + 1))
+        })?;
+        let stored = account.as_ref().and_then(|account| PasswordHash::new(account.password_hash.as_ref()?).ok());
+        let is_right = hashing(move || match stored {
+            Some(stored) => Argon2::default().verify_password(password.as_bytes(), &stored).is_ok(),
+            None => {
+                std::hint::black_box(salted_hash(&password));
+                false
+            }
+        })
+        .await
+            == Some(true);
+        if is_right { &self.right } else { &self.wrong }.fetch_add(1, Relaxed);
+        let account = account.filter(|_| is_right).ok_or_else(wrong_password)?;
+        lock(&self.failures).0.give_back(&from);
+        lock(&self.failures).1.give_back(&name);
+        Ok(account)
+    }
+
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
+        let counts = [("ok", &self.right), ("failed", &self.wrong), ("limited", &self.limited)];
+        to.by(
+            "outcome",
+            "logins_total",
+            "Attempts to log in with a password.",
+            counts.map(|(name, count)| (name, count.load(Relaxed))),
+        );
+    }
+}
+
+fn wrong_password() -> Failure {
+    Failure::new(ErrorCode::Unauthenticated, "the name or the password is wrong")
+        .hint("an admin sets a password with `vsctl user set NAME --password`")
+}
+
+pub(super) async fn hash_password(password: String) -> Result<String, Failure> {
+    if !PASSWORD_CHARS.contains(&password.chars().count()) {
+        let (least, most) = PASSWORD_CHARS.into_inner();
+        return Err(Failure::new(ErrorCode::Invalid, format!("a password has {least} to {most} characters")));
+    }
+    hashing(move || salted_hash(&password))
+        .await
+        .flatten()
+        .ok_or_else(|| Failure::new(ErrorCode::Internal, "cannot hash the password"))
+}
+
+fn salted_hash(password: &str) -> Option<String> {
+    let hash: PasswordHash =
+        Argon2::default().hash_password_with_salt(password.as_bytes(), &rand::random::<[u8; 16]>()).ok()?;
+    Some(hash.to_string())
+}
+
+async fn hashing<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    let slot = HASHING.acquire().await;
+    tokio::task::spawn_blocking(move || (work(), slot).0).await.ok()
+}

@@ -1,0 +1,37 @@
+//! `vsd admin-token`: the way back in for whoever can read a node's data directory.
+
+use std::time::Duration;
+
+use vs_client::connect::{Client, channel::call};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    token::{Secret, Token},
+};
+use vs_wire::v1;
+
+use super::config_flags::ConfigFlags;
+use crate::{join::data_dir, system::print, tls::node::NodeTls};
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Asks the running node, with the certificate of that node.
+#[tokio::main(flavor = "current_thread")]
+pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
+    let config = flags.load()?;
+    let identity = data_dir::load_member_identity(&config.node.data_dir)?;
+    let tls = NodeTls::load(&config, identity.node)?;
+    let authority = tls.authority().ok_or_else(|| {
+        Failure::new(ErrorCode::Conflict, "this library has no accounts").hint("vsctl cluster secure")
+    })?;
+    tls.credentials(authority).install();
+    let token = Token { cluster: identity.cluster, authority, secret: Secret(rand::random()) };
+    let client = Client::connect(&[config.node.local_addr().to_string()], TIMEOUT).await;
+    let client =
+        client.map_err(|failure| failure.hint("start the node first, and name its address with `--listen`"))?;
+    call(
+        TIMEOUT,
+        client.access().secure(v1::SecureRequest { secret_sha256: token.secret.hash().0.to_vec(), prepare: true }),
+    )
+    .await?;
+    print(&(token.reveal() + "\n"))
+}

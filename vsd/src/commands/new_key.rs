@@ -1,0 +1,37 @@
+//! `vsd new-key`: makes a key file for encryption at rest, or adds the next key to one.
+
+use std::{fs::File, io::Write, os::unix::fs::OpenOptionsExt, path::Path};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+};
+use vsd_core::storage::cipher::StorageKey;
+
+use crate::{storage::key_file::read_keys, system::print};
+
+/// Only appends, so that no failure costs an earlier key, and the file keeps its owner.
+pub(crate) fn main(file: &Path) -> Result<(), Failure> {
+    let is_new = !file.exists();
+    let gap = if is_new || read_keys(file)?.0.ends_with('\n') { "" } else { "\n" };
+    let secret = rand::random();
+    let id = StorageKey::new(&secret).id();
+    let append = || {
+        let mut opened = File::options().append(true).create(true).mode(0o600).open(file)?;
+        opened.write_all(format!("{gap}{}  # key {id}\n", Hash(secret)).as_bytes())?;
+        opened.sync_all()?;
+        File::open(file.canonicalize()?.parent().unwrap_or(file))?.sync_all()
+    };
+    append().map_err(|error| {
+        Failure::new(ErrorCode::LocalFile, format!("cannot write {}", file.display())).because(error)
+    })?;
+    let next = if is_new {
+        "set storage.key_file to it, and restart vsd"
+    } else {
+        "restart vsd, and keep the earlier keys until `vsctl doctor` says that no file needs them"
+    };
+    print(&format!(
+        "✓ key {id} is in {}\n  keep a copy elsewhere: without it this node's videos cannot be read\n  {next}\n",
+        file.display()
+    ))
+}

@@ -1,0 +1,125 @@
+//! The figures of one scrape. Each part of the node adds what it has counted, and `prometheus-client` writes them.
+
+use std::{collections::BTreeMap, fmt, time::Duration};
+
+use prometheus_client::{
+    collector::Collector,
+    encoding::{DescriptorEncoder, MetricEncoder, NoLabelSet, text},
+    metrics::MetricType,
+    registry::Registry,
+};
+use vs_core::id::DirId;
+
+pub(crate) type Labels = Vec<(&'static str, String)>;
+
+#[derive(Debug)]
+pub(crate) enum Value {
+    /// Of a counter if its name ends in `_total`, or else of a gauge.
+    Whole(u64),
+    Fraction(f64),
+    Histogram(Histogram),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Histogram {
+    pub(crate) sum: f64,
+    /// Each has its upper bound, and counts only what is above the one before.
+    pub(crate) buckets: Vec<(f64, u64)>,
+}
+
+impl Histogram {
+    pub(crate) fn new(bounds_s: &[u32]) -> Self {
+        Self {
+            sum: 0.0,
+            buckets: bounds_s.iter().copied().map(f64::from).chain([f64::MAX]).map(|bound| (bound, 0)).collect(),
+        }
+    }
+
+    pub(crate) fn add(&mut self, took: Duration) {
+        self.sum += took.as_secs_f64();
+        self.buckets
+            .iter_mut()
+            .filter(|(bound, _)| took.as_secs_f64() <= *bound)
+            .take(1)
+            .for_each(|(_, count)| *count += 1);
+    }
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Metrics(BTreeMap<String, Family>);
+
+#[derive(Debug)]
+struct Family {
+    help: &'static str,
+    values: Vec<(Labels, Value)>,
+}
+
+impl Metrics {
+    /// Names are without `vsd_`.
+    pub(crate) fn push(&mut self, name: &str, help: &'static str, labels: Labels, value: Value) {
+        self.0.entry(name.to_owned()).or_insert(Family { help, values: Vec::new() }).values.push((labels, value));
+    }
+
+    pub(crate) fn total(&mut self, name: &str, help: &'static str, value: u64) {
+        self.push(name, help, Labels::new(), Value::Whole(value));
+    }
+
+    pub(crate) fn by(
+        &mut self,
+        label: &'static str,
+        name: &str,
+        help: &'static str,
+        values: impl IntoIterator<Item = (impl ToString, u64)>,
+    ) {
+        for (key, value) in values {
+            self.push(name, help, vec![(label, key.to_string())], Value::Whole(value));
+        }
+    }
+
+    pub(crate) fn per_dir(&mut self, name: &str, help: &'static str, values: impl Iterator<Item = (DirId, u64)>) {
+        self.by("dir", &format!("dir_{name}"), help, values.map(|(dir, value)| (dir.0, value)));
+    }
+
+    pub(crate) fn of(part: impl FnOnce(&mut Self)) -> Self {
+        let mut metrics = Self::default();
+        part(&mut metrics);
+        metrics
+    }
+
+    /// As OpenMetrics.
+    pub(crate) fn encode(self) -> String {
+        let (mut registry, mut encoded) = (Registry::with_prefix("vsd"), String::new());
+        registry.register_collector(Box::new(self));
+        text::encode(&mut encoded, &registry).expect("writing to memory does not fail");
+        encoded
+    }
+}
+
+impl Collector for Metrics {
+    fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
+        for (name, Family { help, values }) in &self.0 {
+            let counter = name.strip_suffix("_total");
+            let kind = match values.first() {
+                Some((_, Value::Histogram(_))) => MetricType::Histogram,
+                _ if counter.is_some() => MetricType::Counter,
+                _ => MetricType::Gauge,
+            };
+            let mut family = encoder.encode_descriptor(counter.unwrap_or(name), help, None, kind)?;
+            for (labels, value) in values {
+                let write = |to: &mut MetricEncoder| match value {
+                    Value::Whole(count) if counter.is_some() => to.encode_counter::<NoLabelSet, _, u64>(count, None),
+                    Value::Whole(number) => to.encode_gauge(&i64::try_from(*number).unwrap_or(i64::MAX)),
+                    Value::Fraction(number) => to.encode_gauge(number),
+                    Value::Histogram(Histogram { sum, buckets }) => to.encode_histogram::<NoLabelSet>(
+                        *sum,
+                        buckets.iter().map(|bucket| bucket.1).sum(),
+                        buckets,
+                        None,
+                    ),
+                };
+                if labels.is_empty() { write(&mut family) } else { write(&mut family.encode_family(labels)?) }?;
+            }
+        }
+        Ok(())
+    }
+}

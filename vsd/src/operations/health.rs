@@ -1,0 +1,109 @@
+//! The state of the whole cluster as this node sees it, for `/healthz`, `/metrics` and `vsctl doctor`.
+
+use std::time::Duration;
+
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_wire::v1;
+use vsd_core::meta::table::{JobRecord, JobState};
+
+use crate::{
+    api::services::Services,
+    metrics::{Metrics, Value},
+    rpc::internal_error,
+};
+
+/// Uploads of this time tell how fast the disks fill.
+const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
+
+#[derive(Debug)]
+pub(crate) struct Health {
+    pub(super) status: v1::StatusResponse,
+    pub(super) cluster: v1::ClusterState,
+    /// None without a leader that answers.
+    pub(super) moves: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
+    /// None if nothing was uploaded lately.
+    pub(super) disk_left: Option<Duration>,
+    pub(super) backup_ms: Option<u64>,
+    pub(super) version: u32,
+    /// The newest ones.
+    pub(super) jobs: Vec<JobRecord>,
+}
+
+impl Health {
+    pub(crate) async fn of(services: &Services) -> Result<Self, Failure> {
+        let mut status = services.local_status().await?;
+        status.nodes.retain(|node| node.state != "out");
+        let cluster = status.cluster.take().unwrap_or_default();
+        let moves = if cluster.leader.is_some() { services.repair_and_rebalance().await } else { None };
+        let (state, catalog) = services.meta.catalog().await?;
+        let view = state.view();
+        let now = view.cluster_time().map_err(internal_error)?;
+        let recent = catalog.assets().filter(|(_, asset, _)| {
+            Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0)) < GROWTH_WINDOW
+        });
+        let grown_bytes: u64 = recent.map(|(_, asset, _)| asset.physical_bytes).sum();
+        let room_bytes = status.nodes.iter().filter_map(|node| node.disk_room_bytes).reduce(u64::saturating_add);
+        let left_s = room_bytes
+            .and_then(|room| (u128::from(room) * u128::from(GROWTH_WINDOW.as_secs())).checked_div(grown_bytes.into()));
+        Ok(Self {
+            disk_left: left_s.map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
+            backup_ms: view.notes().map_err(internal_error)?.backup_ms,
+            version: view.upgrade().map_err(internal_error)?.version,
+            jobs: view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?,
+            status,
+            cluster,
+            moves,
+        })
+    }
+
+    pub(super) fn nodes(&self, state: NodeState) -> impl Iterator<Item = &v1::NodeInfo> {
+        self.status.nodes.iter().filter(move |node| NodeState::from_name(&node.state) == state)
+    }
+
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
+        let states = [("up", NodeState::Up), ("suspect", NodeState::Suspect), ("down", NodeState::Down)];
+        to.by(
+            "state",
+            "cluster_nodes",
+            "Members of the cluster.",
+            states.map(|(name, state)| (name, self.nodes(state).count() as u64)),
+        );
+        to.total("cluster_version", "The command version that all nodes apply.", self.version.into());
+        to.total("cluster_logical_bytes", "Bytes of all tracks.", self.status.logical_bytes);
+        to.total("cluster_physical_bytes", "The same with copies and parity.", self.status.physical_bytes);
+        to.total("cluster_open_uploads", "Uploads that have not ended.", self.status.open_sessions.into());
+        let videos = |name| (name, self.status.videos_by_status.get(name).copied().unwrap_or(0));
+        to.by("status", "cluster_videos", "Videos.", vs_client::json::video::status_names().map(videos));
+        let states = [
+            ("waiting", JobState::Waiting),
+            ("running", JobState::Running),
+            ("paused", JobState::Paused),
+            ("failed", JobState::Failed),
+        ];
+        let jobs = states.map(|(name, state)| (name, self.jobs.iter().filter(|job| job.state == state).count() as u64));
+        to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
+        let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
+        to.push(
+            "cluster_disk_left_seconds",
+            "Until the disks are full, at the rate of the last 30 days.",
+            Vec::new(),
+            left,
+        );
+        to.total(
+            "cluster_backup_timestamp_seconds",
+            "When the last backup was completed; 0 if none was.",
+            self.backup_ms.unwrap_or(0) / 1_000,
+        );
+        if let Some((repair, rebalance)) = &self.moves {
+            let chunks = [
+                ("healthy", repair.chunks_healthy),
+                ("degraded", repair.chunks_degraded),
+                ("missing", repair.chunks_missing),
+            ];
+            to.by("state", "cluster_chunks", "Chunks, as repair found them last.", chunks);
+            let paused = [("repair", &repair.state), ("rebalance", &rebalance.state)]
+                .map(|(name, state)| (name, u64::from(state == "paused")));
+            to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
+        }
+    }
+}

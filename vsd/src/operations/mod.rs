@@ -1,0 +1,10 @@
+//! What an operator watches and checks: logs, events, health, the checks of `vsctl doctor`, and upgrades.
+
+mod check;
+pub(crate) mod cluster_checks;
+mod disk_checks;
+mod events;
+pub(crate) mod health;
+mod node_checks;
+pub(crate) mod service;
+pub(crate) mod upgrade;

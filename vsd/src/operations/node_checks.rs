@@ -1,0 +1,256 @@
+//! The checks of one node: its storage, its machine, ffmpeg, its secrets, and its lines to the others.
+
+use std::{
+    fs,
+    os::unix::fs::PermissionsExt,
+    path::Path,
+    time::{Duration, Instant},
+};
+
+use futures::future::join_all;
+use nix::sys::resource::{Resource, getrlimit};
+use vs_core::{
+    id::NodeId,
+    text::{counted, shell_quote_path},
+    unit::{human_bytes, human_duration},
+};
+use vs_wire::v1;
+use vsd_core::{maintenance::RunState, storage::Stats};
+
+use super::check::{Check, list_or};
+use crate::{
+    access::switch::ADMIN_TOKEN_FILE,
+    api::services::Services,
+    caller::audit,
+    config::Config,
+    raft::{leadership::TIMING, quorum::probe_node},
+    storage::key_file::key_file,
+    system::wall_ms,
+    tls::node::TLS_FILE,
+    upload::ffmpeg::{output_of, program_exists},
+};
+
+/// For connections and the metadata, besides one for each superblock.
+const SPARE_FILES_MIN: u64 = 8_192;
+const MEMORY_BYTES_MIN: u64 = 1 << 30;
+const CERTIFICATE_DAYS_MIN: u64 = 14;
+const ENCODERS: [&str; 4] = ["libx264", "aac", "mjpeg", "webvtt"];
+/// An election takes two round trips, and should fit into the shortest timeout twice.
+const ROUND_TRIP_MAX: Duration = Duration::from_millis(TIMING.min_ms / 4);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+pub(super) async fn run(config: &Config, services: &Services, fix: bool) -> Vec<Check> {
+    let mut checks = Vec::from(storage(config, services));
+    checks.push(scrub(config, services, fix).await);
+    checks.extend(machine(services));
+    checks.extend(media(config).await);
+    checks.extend(security(config, services, fix).await);
+    checks.push(election_timing(services).await);
+    checks
+}
+
+fn sum(services: &Services, of: fn(&Stats) -> u64) -> u64 {
+    services.store.stats().iter().map(|(_, stats)| of(stats)).sum()
+}
+
+fn storage(config: &Config, services: &Services) -> [Check; 3] {
+    let store = &services.store;
+    let mut unusable: Vec<_> =
+        store.unusable_dirs().iter().map(|dir| format!("{}: {}", dir.path.display(), dir.why)).collect();
+    unusable.extend(
+        store.stats().iter().filter_map(|(dir, stats)| Some(format!("{dir}: {}", stats.read_only_reason.as_ref()?))),
+    );
+    unusable.extend(
+        store
+            .dirs()
+            .iter()
+            .filter(|dir| dir.is_slow() || dir.is_lost())
+            .map(|dir| format!("{} does not answer", dir.path().display())),
+    );
+    let (damaged, spool) = (sum(services, |stats| stats.damaged), services.uploader.spool());
+    let old_uploads =
+        spool.uploads().unwrap_or_default().into_iter().filter(|upload| spool.needs_old_key(*upload)).count() as u64;
+    let old_files = sum(services, |stats| stats.superblocks_to_reencrypt) + old_uploads;
+    let encryption = match old_files {
+        0 if key_file(&config.storage).is_none() => "off".to_owned(),
+        0 => "on; no file needs an earlier key".to_owned(),
+        files => format!("{} not written with the current key", counted(files, "file")),
+    };
+    [
+        Check::new("storage-dirs", list_or(&unusable, "all take writes")).fail_if(
+            !unusable.is_empty(),
+            "mount or replace the disk; after a failed sync, stop vsd and run `vsd fsck --deep --fix`",
+        ),
+        Check::new("damaged-copies", format!("{} found damaged and not yet repaired", counted(damaged, "chunk")))
+            .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
+        Check::new("encryption", encryption)
+            .warn_if(old_files > 0, "keep the earlier keys until this is done: `vsctl compact status`"),
+    ]
+}
+
+async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
+    let all: Vec<_> = services.maintenance.workers().iter().map(|worker| worker.scrub_status()).collect();
+    let is_paused = all.iter().any(|status| status.state == RunState::Paused);
+    let oldest = all
+        .iter()
+        .filter_map(|status| status.last.as_ref())
+        .map(|last| Duration::from_millis(wall_ms().saturating_sub(last.ended_at_ms)))
+        .max();
+    let detail = match oldest {
+        _ if is_paused => "it is paused".to_owned(),
+        Some(age) => format!("the last pass ended {} ago", human_duration(age)),
+        None => "no pass has ended yet".to_owned(),
+    };
+    let start = async {
+        audit("start scrub");
+        let request = v1::OrderCareRequest {
+            job: v1::CareJob::Scrub.into(),
+            action: v1::CareAction::Start.into(),
+            ..Default::default()
+        };
+        services.maintenance.control(request).await.map(drop)
+    };
+    let is_overdue = oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
+    Check::new("scrub", detail)
+        .warn_if(is_paused || is_overdue, format!("vsctl scrub start --node {}", services.node))
+        .fix(fix, start)
+        .await
+}
+
+fn machine(services: &Services) -> [Check; 3] {
+    let (files, needed) =
+        (getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft), sum(services, |stats| stats.superblocks));
+    let number =
+        |path: &str, nth: usize| fs::read_to_string(path).ok()?.split_whitespace().nth(nth)?.parse::<u64>().ok();
+    let limits = [number("/proc/meminfo", 1).map(|kib| kib << 10), number("/sys/fs/cgroup/memory.max", 0)];
+    let memory = limits.into_iter().flatten().min();
+    let user = nix::unistd::geteuid();
+    [
+        Check::new("open-files", format!("the limit is {files}, and superblocks take {needed}"))
+            .warn_if(files < needed + SPARE_FILES_MIN, "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`"),
+        Check::new("memory", memory.map_or("not known".to_owned(), human_bytes)).warn_if(
+            memory.is_some_and(|bytes| bytes < MEMORY_BYTES_MIN),
+            "give it 1 GiB, or lower gateway.cache and upload.concurrency",
+        ),
+        Check::new("user", format!("vsd runs as user {user}")).warn_if(
+            user.is_root(),
+            "ffmpeg reads hostile files as root: use `vsd init --user vsd` and the systemd unit",
+        ),
+    ]
+}
+
+async fn media(config: &Config) -> [Check; 3] {
+    let (media, is_needed) =
+        (&config.media, config.node.roles.iter().any(|role| !matches!(role.as_str(), "metadata" | "storage")));
+    let missing = |programs: &[&Path]| -> Vec<_> {
+        programs
+            .iter()
+            .filter(|program| !program_exists(program))
+            .map(|program| format!("{} is missing", program.display()))
+            .collect()
+    };
+    let ask = async |flag| {
+        String::from_utf8_lossy(&output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default()).into_owned()
+    };
+    let (version, encoders, filters) = tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
+    let (programs, wrappers) =
+        (missing(&[&media.ffmpeg, &media.ffprobe]), missing(&["setpriv", "prlimit", "nice"].map(Path::new)));
+    let lacks =
+        |list: &str, name: &str| (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"));
+    let mut codecs: Vec<_> = ENCODERS.iter().filter_map(|name| lacks(&encoders, name)).collect();
+    let (lacks_encoder, full_build) = (!codecs.is_empty(), "install a full build: `apt-get install ffmpeg`");
+    codecs.extend(lacks(&filters, "zscale").map(|text| text + ", which HDR videos need"));
+    let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
+    [
+        Check::new("ffmpeg", list_or(&programs, version.unwrap_or("it does not run")))
+            .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
+        Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
+            .fail_if(is_needed && lacks_encoder, full_build)
+            .warn_if(is_needed && !codecs.is_empty(), full_build),
+        Check::new("ffmpeg-limits", list_or(&wrappers, "its memory, time and files can be limited"))
+            .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
+    ]
+}
+
+async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4] {
+    let (tls, root) = (services.meta.tls(), &config.node.data_dir);
+    let is_exposed = tls.is_open() && !config.node.listen.ip().is_loopback();
+    let who = match tls.is_open() {
+        true if is_exposed => "anybody on the network can change the library",
+        true => "only this machine can connect",
+        false => "TLS and accounts are required",
+    };
+    let days = tls
+        .public
+        .as_ref()
+        .and_then(|own| own.expires_at_s())
+        .map(|at_s| at_s.saturating_sub(wall_ms() / 1_000) / 86_400);
+    let certificate = match days {
+        Some(days) => format!("gateway.certificate is valid for {}", counted(days, "day")),
+        None if tls.authority().is_some() => "the node renews its own every day".to_owned(),
+        None => "there is none".to_owned(),
+    };
+    let renew = "renew it; the files are read again when they change";
+    let secrets = [
+        root.join(TLS_FILE),
+        root.join(ADMIN_TOKEN_FILE),
+        config.node.token_file.clone(),
+        config.storage.key_file.clone(),
+        config.gateway.key.clone(),
+    ];
+    let open: Vec<_> = secrets
+        .iter()
+        .filter_map(|file| Some((file, fs::metadata(file).ok()?.permissions().mode())))
+        .filter(|(_, mode)| mode & 0o007 != 0)
+        .collect();
+    let names: Vec<_> = open.iter().map(|(file, _)| shell_quote_path(file)).collect();
+    let close = async {
+        audit("close secret files");
+        open.iter().try_for_each(|(file, mode)| fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007)))
+    };
+    let (token, readable) =
+        (root.join(ADMIN_TOKEN_FILE), if open.is_empty() { "no secret".to_owned() } else { names.join(", ") });
+    [
+        Check::new("exposure", who).fail_if(is_exposed, "vsctl cluster secure"),
+        Check::new("certificate", certificate)
+            .fail_if(days == Some(0), renew)
+            .warn_if(days.is_some_and(|days| days < CERTIFICATE_DAYS_MIN), renew),
+        Check::new("secret-files", format!("every user can read {readable}"))
+            .fail_if(!open.is_empty(), format!("chmod o= {}", names.join(" ")))
+            .fix(fix, close)
+            .await,
+        Check::new(
+            "admin-token",
+            if token.exists() { "the first one is still in its file" } else { "none is on disk" },
+        )
+        .warn_if(token.exists(), format!("once you have logged in: `rm {}`", shell_quote_path(&token))),
+    ]
+}
+
+async fn election_timing(services: &Services) -> Check {
+    let time = async |node: NodeId| {
+        let (peers, mut best) = (&services.meta.inner.peers, None);
+        // the first call may have to connect
+        for _ in 0..3 {
+            let began = Instant::now();
+            if !probe_node(peers, node, PROBE_TIMEOUT).await.answered {
+                break;
+            }
+            best = Some(began.elapsed().min(best.unwrap_or(Duration::MAX)));
+        }
+        Some((best?, node))
+    };
+    let members = services.meta.cluster_state().members;
+    let voters = members
+        .iter()
+        .filter(|member| member.voter && member.id != services.node.0)
+        .map(|member| time(NodeId(member.id)));
+    let slowest = join_all(voters).await.into_iter().flatten().max();
+    let detail = slowest.map_or("no other voter answers".to_owned(), |(took, node)| {
+        format!("a round trip to {node} takes {}; elections begin after {} ms", human_duration(took), TIMING.min_ms)
+    });
+    Check::new("election-timing", detail).warn_if(
+        slowest.is_some_and(|(took, _)| took > ROUND_TRIP_MAX),
+        "take `metadata` out of node.roles on distant machines",
+    )
+}

@@ -1,0 +1,83 @@
+//! The limits of `[limits]`, for one kind of caller: tokens or addresses.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+    time::{Duration, Instant},
+};
+
+use vs_core::error::{ErrorCode, Failure};
+use vsd_core::access::limits::RateLimit;
+
+use crate::{config::ByteRate, raft::peers::lock};
+
+#[derive(Debug)]
+pub(super) struct Limits<K> {
+    kind: &'static str,
+    began: Instant,
+    requests: Mutex<RateLimit<K>>,
+    bytes: Mutex<RateLimit<K>>,
+    uploads: AtOnce<K>,
+}
+
+impl<K: Ord + Copy> Limits<K> {
+    pub(super) fn new(kind: &'static str, requests_per_s: u64, bandwidth: ByteRate, uploads: usize) -> Self {
+        let rate = |units| Mutex::new(RateLimit::new(units, Duration::from_secs(1)));
+        Self {
+            kind,
+            began: Instant::now(),
+            requests: rate(requests_per_s),
+            bytes: rate(bandwidth.0),
+            uploads: AtOnce::new(uploads),
+        }
+    }
+
+    pub(super) fn count_request(&self, key: K) -> Result<(), Failure> {
+        lock(&self.requests)
+            .try_take(&key, self.began.elapsed())
+            .map_err(|_| self.exceeded("requests", "requests_per_s"))
+    }
+
+    pub(super) fn count_upload(&self, key: K) -> Result<Counted<K>, Failure> {
+        self.uploads.count(key).ok_or_else(|| self.exceeded("uploads at once", "uploads"))
+    }
+
+    /// How long these bytes have to wait.
+    pub(super) fn count_bytes(&self, key: K, bytes: usize) -> Duration {
+        lock(&self.bytes).take(&key, bytes as u64, self.began.elapsed())
+    }
+
+    fn exceeded(&self, what: &str, key: &str) -> Failure {
+        Failure::new(ErrorCode::Limited, format!("too many {what} from this {}", self.kind))
+            .hint(format!("wait, or raise limits.{}_{key} on the server", self.kind))
+    }
+}
+
+/// A limit on what a caller has at the same time. 0: none.
+#[derive(Debug)]
+pub(super) struct AtOnce<K>(usize, Arc<Mutex<BTreeMap<K, usize>>>);
+
+/// Counts until it is dropped.
+#[derive(Debug)]
+pub(super) struct Counted<K: Ord>(K, Arc<Mutex<BTreeMap<K, usize>>>);
+
+impl<K: Ord + Copy> AtOnce<K> {
+    pub(super) fn new(limit: usize) -> Self {
+        Self(limit, Arc::default())
+    }
+
+    pub(super) fn count(&self, key: K) -> Option<Counted<K>> {
+        let count = *lock(&self.1).entry(key).and_modify(|count| *count += 1).or_insert(1);
+        Some(Counted(key, self.1.clone())).filter(|_| self.0 == 0 || count <= self.0)
+    }
+}
+
+impl<K: Ord> Drop for Counted<K> {
+    fn drop(&mut self) {
+        let mut counts = lock(&self.1);
+        match counts.get_mut(&self.0) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => drop(counts.remove(&self.0)),
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! The one port, with three protocols: gRPC, HTTP for chunks, probes and the gateway, and calls between nodes. Each is plain or
+//! in TLS. `gateway.http_listen` is a second port, for the gateway alone.
+//!
+//! A connection of another node begins with [`PREFACE`] and is served on the threads of Raft, from the start of this node:
+//! no node can become ready without a quorum. All others are refused until this node can serve chunks.
+
+use std::{convert::Infallible, io, net::IpAddr, pin::pin, sync::Arc, time::Duration};
+
+use axum::body::Body;
+use hyper::{Request, body::Incoming, service::service_fn};
+use hyper_util::{
+    rt::{TokioExecutor, TokioIo, TokioTimer},
+    server::conn::auto,
+};
+use tokio::{
+    net::{TcpListener, TcpStream},
+    sync::Semaphore,
+    time::timeout,
+};
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use vs_client::connect::connection::NodeStream;
+
+use super::{gate::Gate, identify::Connection};
+use crate::{
+    meta::{PREFACE, TLS_PREFACE},
+    tls::node::Transport,
+};
+
+/// Connections served at once; more wait to be accepted.
+const CONNECTIONS_MAX: usize = 4096;
+/// Calls at a time on one HTTP/2 connection.
+const STREAMS_MAX: u32 = 256;
+/// hyper's default windows cap an upload near 1 MB a round trip.
+const STREAM_WINDOW_BYTES: u32 = 8 << 20;
+const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
+const FRAME_BYTES: u32 = 256 << 10;
+const KEEPALIVE: Duration = Duration::from_secs(10);
+/// How long a client may take to send the head of a request.
+const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
+// it also closes idle connections: clients have to drop theirs first, or a request may meet the close
+const _: () = assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
+/// How long calls in flight may take to end once the daemon stops.
+const DRAIN: Duration = Duration::from_secs(5);
+
+/// The first byte of a TLS handshake.
+const TLS_HANDSHAKE: u8 = 0x16;
+
+enum Protocol {
+    Peer,
+    Tls,
+    Plain,
+}
+
+/// Serves until `shutdown` resolves. Then calls in flight may end.
+pub(crate) async fn serve(
+    listener: TcpListener,
+    is_web_port: bool,
+    gate: Arc<Gate>,
+    shutdown: impl Future<Output = ()>,
+) {
+    let (connections, stop, slots) =
+        (TaskTracker::new(), CancellationToken::new(), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
+    let mut shutdown = pin!(shutdown);
+    loop {
+        let accepted = async { (slots.clone().acquire_owned().await, listener.accept().await) };
+        let (slot, connection) = tokio::select! {
+            accepted = accepted => accepted,
+            () = &mut shutdown => break,
+        };
+        match connection {
+            Ok((stream, peer)) => {
+                connections.spawn(serve_connection(
+                    stream,
+                    peer.ip().to_canonical(),
+                    is_web_port,
+                    gate.clone(),
+                    stop.clone(),
+                    slot,
+                ));
+            }
+            Err(error) => {
+                // mostly for want of file descriptors: let some close
+                tracing::warn!(%error, "cannot accept a connection");
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        }
+    }
+    drop(listener);
+    stop.cancel();
+    connections.close();
+    connections.wait().await;
+}
+
+async fn serve_connection(
+    stream: TcpStream,
+    peer: IpAddr,
+    is_web_port: bool,
+    gate: Arc<Gate>,
+    stop: CancellationToken,
+    slot: impl Send + 'static,
+) {
+    let Ok(counted) = gate.count_connection(peer) else { return };
+    let (tls, _) = (gate.meta.tls(), stream.set_nodelay(true));
+    // a client that sends nothing must not keep the slot
+    let Some(Ok(Ok(protocol))) = stop.run_until_cancelled(timeout(HEADER_TIMEOUT, protocol_of(&stream))).await else {
+        return;
+    };
+    let (stream, transport): (NodeStream, _) = match protocol {
+        Protocol::Peer if !is_web_port => return gate.meta.acceptor().serve(stream, (slot, counted)),
+        _ if gate.routers.get().is_none() => return,
+        Protocol::Tls if !is_web_port && tls.authority().is_some() => {
+            let Some(Ok(Ok(accepted))) =
+                stop.run_until_cancelled(timeout(HEADER_TIMEOUT, Box::pin(tls.accept(stream)))).await
+            else {
+                return;
+            };
+            accepted
+        }
+        _ => (Box::new(stream), Transport::Plain),
+    };
+    let (connection, asked) =
+        (Connection { peer, transport, is_web_port, was_open: tls.is_open() }, CancellationToken::new());
+    let service = service_fn(|request: Request<Incoming>| {
+        asked.cancel();
+        let gate = gate.clone();
+        async move { Ok::<_, Infallible>(Box::pin(gate.answer(connection, request.map(Body::new))).await) }
+    });
+    let builder = http_builder();
+    let mut served = pin!(builder.serve_connection(TokioIo::new(stream), service));
+    let is_stranger = !connection.was_open && !matches!(transport, Transport::Tls(Some(_)));
+    tokio::select! {
+        _ = &mut served => return,
+        Err(_) = timeout(HEADER_TIMEOUT, asked.cancelled()), if is_stranger => {}
+        () = tls.open.cancelled(), if connection.was_open && transport == Transport::Plain => {}
+        () = stop.cancelled() => {}
+    }
+    served.as_mut().graceful_shutdown();
+    if timeout(DRAIN, served).await.is_err() {
+        tracing::debug!("closing a connection that did not end in time");
+    }
+}
+
+fn http_builder() -> auto::Builder<TokioExecutor> {
+    let mut builder = auto::Builder::new(TokioExecutor::new());
+    builder.http1().timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT);
+    builder
+        .http2()
+        .timer(TokioTimer::new())
+        .initial_stream_window_size(STREAM_WINDOW_BYTES)
+        .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
+        .max_frame_size(FRAME_BYTES)
+        .max_concurrent_streams(STREAMS_MAX)
+        .keep_alive_interval(KEEPALIVE)
+        .keep_alive_timeout(KEEPALIVE);
+
+    builder
+}
+
+/// Leaves all bytes in the connection.
+async fn protocol_of(stream: &TcpStream) -> io::Result<Protocol> {
+    let mut first = [0; PREFACE.len()];
+    loop {
+        let seen = stream.peek(&mut first).await?;
+        if seen == 0 || ![PREFACE, TLS_PREFACE].iter().any(|preface| preface.starts_with(&first[..seen])) {
+            return Ok(if first[0] == TLS_HANDSHAKE { Protocol::Tls } else { Protocol::Plain });
+        }
+        if seen == PREFACE.len() {
+            return Ok(Protocol::Peer);
+        }
+        // the rest of the preface is on its way
+        tokio::time::sleep(Duration::from_millis(1)).await;
+    }
+}

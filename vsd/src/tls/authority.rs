@@ -1,0 +1,74 @@
+//! The cluster's certificate authority. Every node has its key, and issues its own certificate with it.
+
+use std::{fmt, sync::Arc, time::Duration};
+
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
+    date_time_ymd,
+};
+use rustls::{
+    pki_types::{CertificateDer, PrivatePkcs8KeyDer, pem::PemObject},
+    sign::CertifiedKey,
+};
+use serde::{Deserialize, Serialize};
+use vs_client::connect::tls::{CLUSTER_NAME, PROVIDER};
+use vs_core::id::NodeId;
+
+/// A certificate is valid for so long before and after it was issued, so that clocks may differ.
+const VALID_FOR: Duration = Duration::from_secs(30 * 86_400);
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Authority {
+    name: String,
+    /// Both in PEM.
+    pub(super) certificate: String,
+    key: String,
+}
+
+impl fmt::Debug for Authority {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+impl Authority {
+    pub(super) fn generate() -> anyhow::Result<Self> {
+        let (name, key) = (format!("V-Stack authority {:08x}", rand::random::<u32>()), KeyPair::generate()?);
+        Ok(Self { certificate: authority_params(&name).self_signed(&key)?.pem(), key: key.serialize_pem(), name })
+    }
+
+    pub(super) fn der(&self) -> anyhow::Result<CertificateDer<'static>> {
+        Ok(CertificateDer::from_pem_slice(self.certificate.as_bytes())?)
+    }
+
+    /// `hosts` are for browsers and other programs that check names.
+    pub(super) fn issue(&self, node: NodeId, hosts: &[String], now_ms: u64) -> anyhow::Result<Arc<CertifiedKey>> {
+        let names =
+            hosts.iter().filter(|host| host.is_ascii() && !host.is_empty()).cloned().chain([CLUSTER_NAME.to_owned()]);
+        let mut params = CertificateParams::new(names.collect::<Vec<_>>())?;
+        params.distinguished_name.push(DnType::CommonName, node.to_string());
+        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        params.use_authority_key_identifier_extension = true;
+        let (epoch, now) = (date_time_ymd(1970, 1, 1), Duration::from_millis(now_ms));
+        (params.not_before, params.not_after) = (epoch + now.saturating_sub(VALID_FOR), epoch + now + VALID_FOR);
+        let (key, issuer) =
+            (KeyPair::generate()?, Issuer::new(authority_params(&self.name), KeyPair::from_pem(&self.key)?));
+        let chain = vec![params.signed_by(&key, &issuer)?.into(), self.der()?];
+        Ok(Arc::new(CertifiedKey::from_der(chain, PrivatePkcs8KeyDer::from(key.serialize_der()).into(), &PROVIDER)?))
+    }
+}
+
+/// It does not expire: clients know it by its hash.
+fn authority_params(name: &str) -> CertificateParams {
+    let mut params = CertificateParams::default();
+    params.distinguished_name.push(DnType::CommonName, name);
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
+    params
+}
+
+/// The node that a verified certificate names.
+pub(super) fn node_of(certificate: &[u8]) -> Option<NodeId> {
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    parsed.subject().iter_common_name().next()?.as_str().ok()?.parse().ok()
+}

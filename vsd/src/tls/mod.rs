@@ -1,0 +1,5 @@
+//! The certificates of a node (`security.md#certificates`).
+
+pub(crate) mod authority;
+pub(crate) mod node;
+pub(crate) mod public;

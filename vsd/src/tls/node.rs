@@ -1,0 +1,264 @@
+//! How this node accepts and makes connections. That is kept in `tls.toml`, because it is needed before the metadata.
+
+use std::{
+    fs, io,
+    path::PathBuf,
+    sync::{Arc, Mutex, PoisonError, RwLock},
+};
+
+use rustls::{
+    DigitallySignedStruct, DistinguishedName, RootCertStore, ServerConfig, SignatureScheme,
+    client::danger::HandshakeSignatureValid,
+    pki_types::{CertificateDer, UnixTime},
+    server::{
+        Acceptor, ResolvesServerCert, WebPkiClientVerifier,
+        danger::{ClientCertVerified, ClientCertVerifier},
+    },
+    sign::{CertifiedKey, SingleCertAndKey},
+};
+use serde::{Deserialize, Serialize};
+use tokio::net::TcpStream;
+use tokio_rustls::LazyConfigAcceptor;
+use tokio_util::sync::CancellationToken;
+use vs_client::connect::{
+    connection::NodeStream,
+    tls::{CLUSTER_NAME, Credentials, PROVIDER, ignoring_dates},
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::NodeId,
+};
+use vsd_core::meta::table::TlsStage;
+
+use super::{
+    authority::{Authority, node_of},
+    public::PublicCertificate,
+};
+use crate::{
+    config::Config,
+    storage::identity::{write_atomically, write_secret},
+    system::wall_ms,
+};
+
+pub(crate) const TLS_FILE: &str = "tls.toml";
+/// For `curl --cacert` and Prometheus.
+const AUTHORITY_FILE: &str = "authority.pem";
+const RENEW_MS: u64 = 86_400_000;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct TlsFile {
+    stage: TlsStage,
+    authority: Authority,
+}
+
+/// How a connection came.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Transport {
+    Plain,
+    /// With the node that its certificate names, if it has one.
+    Tls(Option<NodeId>),
+}
+
+#[derive(Debug)]
+struct Issued {
+    file: TlsFile,
+    authority: Hash,
+    node: NodeId,
+    at_ms: u64,
+    certificate: Arc<CertifiedKey>,
+    for_cluster: Arc<ServerConfig>,
+    /// It asks for no certificate, or browsers would ask their user.
+    for_others: Arc<ServerConfig>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct NodeTls {
+    data_dir: PathBuf,
+    hosts: Vec<String>,
+    pub(crate) public: Option<Arc<PublicCertificate>>,
+    issued: RwLock<Option<Arc<Issued>>>,
+    /// Held while the file is changed.
+    writing: Mutex<()>,
+    /// Cancelled once callers have to say who they are.
+    pub(crate) open: CancellationToken,
+}
+
+impl NodeTls {
+    pub(crate) fn load(config: &Config, node: NodeId) -> Result<Arc<Self>, Failure> {
+        let public = PublicCertificate::open(config)?.map(Arc::new);
+        let hosts = [config.own_hosts(), config.gateway.hosts.clone()].concat();
+        let tls = Self { data_dir: config.node.data_dir.clone(), hosts, public, ..Self::default() };
+        if config.node.needs_tls() {
+            tls.open.cancel();
+        }
+        match fs::read_to_string(tls.data_dir.join(TLS_FILE)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            text => tls.change(|| tls.issue(parse(&text?)?, node))?,
+        }
+        Ok(Arc::new(tls))
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        !self.open.is_cancelled()
+    }
+
+    pub(crate) fn authority(&self) -> Option<Hash> {
+        Some(self.issued()?.authority)
+    }
+
+    pub(crate) fn stage(&self) -> Option<TlsStage> {
+        Some(self.issued()?.file.stage)
+    }
+
+    /// For a cluster with this authority: with this node's certificate, if it has one from there.
+    pub(crate) fn credentials(&self, authority: Hash) -> Credentials {
+        Credentials::of_node(
+            authority,
+            self.issued().filter(|own| own.authority == authority).map(|own| own.certificate.clone()),
+        )
+    }
+
+    /// Makes an authority, unless this node has one.
+    pub(crate) fn ensure_authority(&self, node: NodeId) -> Result<Hash, Failure> {
+        self.change(|| match self.authority() {
+            Some(known) => Ok(known),
+            None => self.store(TlsFile { stage: TlsStage::Accepting, authority: Authority::generate()? }, node),
+        })
+    }
+
+    /// What a new node needs, with the authority's key.
+    pub(crate) fn export(&self) -> String {
+        self.issued().and_then(|own| toml::to_string(&own.file).ok()).unwrap_or_default()
+    }
+
+    pub(crate) fn import(&self, text: &str, node: NodeId) -> Result<(), Failure> {
+        self.change(|| {
+            let file = parse(text)?;
+            self.store(TlsFile { stage: file.stage.max(self.stage().unwrap_or(file.stage)), ..file }, node).map(drop)
+        })
+    }
+
+    pub(crate) fn raise_stage(&self, stage: TlsStage) -> Result<(), Failure> {
+        self.change(|| match self.issued().filter(|own| own.file.stage < stage) {
+            Some(own) => self.store(TlsFile { stage, ..own.file.clone() }, own.node).map(drop),
+            None => Ok(()),
+        })
+    }
+
+    /// Issues a new certificate after a day, after the clock was set, and for a new id.
+    pub(crate) fn renew(&self, node: NodeId) -> Result<(), Failure> {
+        self.change(|| match self.issued().filter(|own| own.node != node || own.at_ms.abs_diff(wall_ms()) > RENEW_MS) {
+            Some(own) => self.issue(own.file.clone(), node),
+            None => Ok(()),
+        })
+    }
+
+    pub(crate) async fn accept(&self, stream: TcpStream) -> io::Result<(NodeStream, Transport)> {
+        let own = self.issued().ok_or(io::ErrorKind::Unsupported)?;
+        let hello = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+        let config =
+            if hello.client_hello().server_name() == Some(CLUSTER_NAME) { &own.for_cluster } else { &own.for_others };
+        let stream = hello.into_stream(config.clone()).await?;
+        let node = stream.get_ref().1.peer_certificates().and_then(|chain| node_of(chain.first()?));
+        Ok((Box::new(stream), Transport::Tls(node)))
+    }
+
+    fn issued(&self) -> Option<Arc<Issued>> {
+        self.issued.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    fn change<T>(&self, change: impl FnOnce() -> anyhow::Result<T>) -> Result<T, Failure> {
+        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        change().map_err(|error| {
+            Failure::new(ErrorCode::DataDir, format!("cannot use {}", self.data_dir.join(TLS_FILE).display()))
+                .because(error)
+                .hint("it belongs to the user of vsd; if it is damaged, copy it from another node")
+        })
+    }
+
+    fn store(&self, file: TlsFile, node: NodeId) -> anyhow::Result<Hash> {
+        let authority = Hash::of(&file.authority.der()?);
+        write_atomically(&self.data_dir, AUTHORITY_FILE, &file.authority.certificate)?;
+        write_secret(&self.data_dir, TLS_FILE, &toml::to_string(&file)?)?;
+        self.issue(file, node).map(|()| authority)
+    }
+
+    fn issue(&self, file: TlsFile, node: NodeId) -> anyhow::Result<()> {
+        let (root, stage, at_ms) = (file.authority.der()?, file.stage, wall_ms());
+        let (authority, certificate) = (Hash::of(&root), file.authority.issue(node, &self.hosts, at_ms)?);
+        let mut roots = RootCertStore::empty();
+        roots.add(root)?;
+        let members =
+            Arc::new(Members(WebPkiClientVerifier::builder_with_provider(roots.into(), PROVIDER.clone()).build()?));
+        let builder = ServerConfig::builder_with_provider(PROVIDER.clone()).with_safe_default_protocol_versions()?;
+        let own: Arc<dyn ResolvesServerCert> = Arc::new(SingleCertAndKey::from(certificate.clone()));
+        let [for_cluster, for_others] = [
+            builder.clone().with_client_cert_verifier(members).with_cert_resolver(own.clone()),
+            builder.with_no_client_auth().with_cert_resolver(self.public.clone().map_or(own, |public| public)),
+        ]
+        .map(|mut config| {
+            config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+            Arc::new(config)
+        });
+        let issued = Issued { file, authority, node, at_ms, certificate, for_cluster, for_others };
+        *self.issued.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(issued));
+        if stage >= TlsStage::Dialing {
+            self.credentials(authority).install();
+        }
+        if stage == TlsStage::Required {
+            self.open.cancel();
+        }
+        Ok(())
+    }
+}
+
+/// The parser's own error would quote the key.
+fn parse(text: &str) -> anyhow::Result<TlsFile> {
+    toml::from_str(text).map_err(|_| anyhow::anyhow!("it is damaged"))
+}
+
+/// Accepts no certificate, or one of the authority whatever its dates are.
+#[derive(Debug)]
+struct Members(Arc<dyn ClientCertVerifier>);
+
+impl ClientCertVerifier for Members {
+    fn client_auth_mandatory(&self) -> bool {
+        false
+    }
+
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &[]
+    }
+
+    fn verify_client_cert(
+        &self,
+        node: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ClientCertVerified, rustls::Error> {
+        ignoring_dates(now, |at| self.0.verify_client_cert(node, &[], at))
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        node: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.0.verify_tls12_signature(message, node, signed)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        node: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.0.verify_tls13_signature(message, node, signed)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.0.supported_verify_schemes()
+    }
+}

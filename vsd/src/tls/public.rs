@@ -1,0 +1,72 @@
+//! The operator's own certificate, for browsers. Its files are read again when they change.
+
+use std::{
+    fs,
+    path::PathBuf,
+    sync::{Arc, Mutex, PoisonError},
+};
+
+use rustls::{
+    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+    server::{ClientHello, ResolvesServerCert},
+    sign::CertifiedKey,
+};
+use vs_client::connect::tls::PROVIDER;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::config::Config;
+
+#[derive(Debug)]
+pub(crate) struct PublicCertificate {
+    files: [PathBuf; 2],
+    /// The certificate's file as it was read.
+    loaded: Mutex<(Vec<u8>, Arc<CertifiedKey>)>,
+}
+
+impl PublicCertificate {
+    pub(crate) fn open(config: &Config) -> Result<Option<Self>, Failure> {
+        let files = [config.gateway.certificate.clone(), config.gateway.key.clone()];
+        if files[0].as_os_str().is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Self { loaded: Mutex::new(load(&files)?), files }))
+    }
+
+    /// In seconds since 1970.
+    pub(crate) fn expires_at_s(&self) -> Option<u64> {
+        let current = self.current();
+        let (_, parsed) = x509_parser::parse_x509_certificate(current.cert.first()?).ok()?;
+        parsed.validity().not_after.timestamp().try_into().ok()
+    }
+
+    fn current(&self) -> Arc<CertifiedKey> {
+        let mut loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        if fs::read(&self.files[0]).is_ok_and(|text| text != loaded.0) {
+            // the two files are not replaced at the same moment
+            match load(&self.files) {
+                Ok(new) => *loaded = new,
+                Err(failure) => tracing::warn!(%failure, "keeping the certificate from before"),
+            }
+        }
+        loaded.1.clone()
+    }
+}
+
+impl ResolvesServerCert for PublicCertificate {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        Some(self.current())
+    }
+}
+
+fn load([certificate, key]: &[PathBuf; 2]) -> Result<(Vec<u8>, Arc<CertifiedKey>), Failure> {
+    let read = || {
+        let text = fs::read(certificate)?;
+        let chain = CertificateDer::pem_slice_iter(&text).collect::<Result<_, _>>()?;
+        anyhow::Ok((text, Arc::new(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_file(key)?, &PROVIDER)?)))
+    };
+    read().map_err(|error| {
+        Failure::new(ErrorCode::Config, format!("cannot use {} with {}", certificate.display(), key.display()))
+            .because(error)
+            .hint("gateway.certificate is the full chain and gateway.key its key, both in PEM and readable for vsd")
+    })
+}
