@@ -2,11 +2,14 @@
 #
 #   make demo [FILE=film.mp4]   a film goes in, appears in the library and plays
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
+#   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make test                   everything CI runs
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
 #   make browsers               Chromium, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make mixed                  a cluster of this build and that of the fixtures
+#   make check-config           config/deploy and config/monitoring, each with its own linter
+#   make packages               the ways to install, in a fresh Debian root under systemd; needs root
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
 #   make mutants                whether the simulator catches each mistake that is made on purpose, and after how many seeds
@@ -18,7 +21,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo install mixed test browsers lint fix long sim mutants coverage model fuzz nightly bench need need-players build clean
+.PHONY: deb packages check-config release help demo install mixed test browsers lint fix long sim mutants coverage model fuzz nightly bench need need-players build clean
 
 # RocksDB is compiled once for this user (.dev/rocksdb.sh) and shared by every target; without it cargo compiles it as usual.
 CARGO = . .dev/env.sh && cargo
@@ -43,8 +46,20 @@ demo: build
 PREFIX ?= /usr/local
 SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)
 
-install: need
+release: need
 	@$(CARGO) build --release --package vsd --package vsctl --package vsplay --bins
+
+deb: release
+	@cargo deb --version >/dev/null 2>&1 || cargo install --locked cargo-deb
+	@for package in vsd vsctl; do cargo deb --no-build --package $$package || exit 1; done
+
+packages: deb
+	@.dev/packages.sh
+
+check-config:
+	@.dev/check-config.sh
+
+install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
@@ -77,7 +92,8 @@ long: build
 	@$(CARGO) test --package vs-tests --test histories -- --ignored --nocapture --test-threads 1
 
 mixed: build
-	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && export VS_OLD_PROGRAMS && $(CARGO) test --package vs-tests --test mixed_builds
+	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh 1c6f023) && \
+	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) test --package vs-tests --test mixed_builds
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)

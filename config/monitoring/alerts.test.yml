@@ -1,0 +1,199 @@
+# Each alert is quiet for nine minutes, and has fired at the end of an hour.
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="vsd", instance="a"}', values: '1x9 0x60'}
+    alert_rule_test:
+      - {alertname: VsdUnreachable, eval_time: 9m}
+      - alertname: VsdUnreachable
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: page}
+            exp_annotations:
+              summary: "A node does not answer Prometheus."
+              runbook: "Run `systemctl status vsd` there; if it runs, the token may have expired."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_raft_has_leader{job="vsd", instance="a"}', values: '1x9 0x60'}
+    alert_rule_test:
+      - {alertname: VsdNoLeader, eval_time: 9m}
+      - alertname: VsdNoLeader
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "The cluster has no quorum: videos play, and nothing can be changed."
+              runbook: "Start the nodes that `vsctl cluster status --stale` lacks."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_nodes{job="vsd", instance="a", state="down"}', values: '0x9 1x60'}
+    alert_rule_test:
+      - {alertname: VsdNodeDown, eval_time: 9m}
+      - alertname: VsdNodeDown
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "A node is down."
+              runbook: "`vsctl node ls` names it. Start it, or replace it with `vsctl node rm`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_chunks{job="vsd", instance="a", state="missing"}', values: '0x9 3x60'}
+    alert_rule_test:
+      - {alertname: VsdChunksMissing, eval_time: 9m}
+      - alertname: VsdChunksMissing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "Parts of videos cannot be read."
+              runbook: "Start nodes and mount disks that `vsctl status` names; else `vsctl backup restore`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_chunks{job="vsd", instance="a", state="degraded"}', values: '0x9 3x60'}
+    alert_rule_test:
+      - {alertname: VsdChunksDegraded, eval_time: 9m}
+      - alertname: VsdChunksDegraded
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "Chunks have lacked a copy for half an hour."
+              runbook: "`vsctl repair status` says what repair waits for."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_paused{job="vsd", instance="a", work="repair"}', values: '0x9 1x60'}
+    alert_rule_test:
+      - {alertname: VsdRepairPaused, eval_time: 9m}
+      - alertname: VsdRepairPaused
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "Repair is paused."
+              runbook: "Run `vsctl repair resume`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_disk_left_seconds{job="vsd", instance="a"}', values: '9000000x9 86400x60'}
+    alert_rule_test:
+      - {alertname: VsdDisksFillUp, eval_time: 9m}
+      - alertname: VsdDisksFillUp
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "The disks are full within a week."
+              runbook: "Add a disk or a node; `vsctl df` shows what the trash holds."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_dir_disk_free_bytes{job="vsd", instance="a"}', values: '50x9 10x60'}
+      - {series: 'vsd_dir_disk_bytes{job="vsd", instance="a"}', values: '100x70'}
+    alert_rule_test:
+      - {alertname: VsdDiskNearlyFull, eval_time: 9m}
+      - alertname: VsdDiskNearlyFull
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: ticket}
+            exp_annotations:
+              summary: "A disk is 85 % full."
+              runbook: "Add a disk or a node; `vsctl df` shows what the trash holds."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_dirs_lost{job="vsd", instance="a"}', values: '0x70'}
+      - {series: 'vsd_dir_writable{job="vsd", instance="a"}', values: '1x9 0x60'}
+      - {series: 'vsd_dir_slow{job="vsd", instance="a"}', values: '0x70'}
+    alert_rule_test:
+      - {alertname: VsdDiskUnusable, eval_time: 9m}
+      - alertname: VsdDiskUnusable
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: page}
+            exp_annotations:
+              summary: "A disk is missing, read-only or stalled."
+              runbook: "`vsctl doctor` names it, and the remedy."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_corrupt_reads_total{job="vsd", instance="a"}', values: '0x9 1+1x60'}
+    alert_rule_test:
+      - {alertname: VsdDiskRots, eval_time: 9m}
+      - alertname: VsdDiskRots
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: ticket}
+            exp_annotations:
+              summary: "A disk has returned damaged chunks."
+              runbook: "Repair replaces them. If it goes on, `vsctl node drain` it and replace the disk."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_dir_scrub_ended_timestamp_seconds{job="vsd", instance="a"}', values: '0x9 -4000000x60'}
+    alert_rule_test:
+      - {alertname: VsdScrubOverdue, eval_time: 9m}
+      - alertname: VsdScrubOverdue
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: ticket}
+            exp_annotations:
+              summary: "Chunks have not been checked for 35 days."
+              runbook: "Run `vsctl scrub start --node NODE`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_backup_timestamp_seconds{job="vsd", instance="a"}', values: '0x9 -800000x60'}
+    alert_rule_test:
+      - {alertname: VsdBackupOld, eval_time: 9m}
+      - alertname: VsdBackupOld
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "No backup was completed for 8 days."
+              runbook: "Run `vsctl backup create DIR`, and look at its timer."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_raft_elections_total{job="vsd", instance="a"}', values: '1x9 2+1x60'}
+    alert_rule_test:
+      - {alertname: VsdLeaderChangesOften, eval_time: 9m}
+      - alertname: VsdLeaderChangesOften
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "The leader changes again and again."
+              runbook: "Look at disk-sync and election-timing in `vsctl doctor -o wide`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_requests_total{job="vsd", instance="a", outcome="failed"}', values: '0x9 1+10x60'}
+      - {series: 'vsd_requests_total{job="vsd", instance="a", outcome="ok"}', values: '0+10x70'}
+    alert_rule_test:
+      - {alertname: VsdRequestsFail, eval_time: 9m}
+      - alertname: VsdRequestsFail
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "More than 5 % of the requests fail."
+              runbook: "Read `vsctl logs`."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_logins_total{job="vsd", instance="a", outcome="failed"}', values: '0x9 5+5x60'}
+    alert_rule_test:
+      - {alertname: VsdPasswordsGuessed, eval_time: 9m}
+      - alertname: VsdPasswordsGuessed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "Many log-ins have failed."
+              runbook: "`vsctl audit ls --refused` shows from where."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_certificate_expiry_timestamp_seconds{job="vsd", instance="a"}', values: '9000000x9 90000x60'}
+    alert_rule_test:
+      - {alertname: VsdCertificateExpires, eval_time: 9m}
+      - alertname: VsdCertificateExpires
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: ticket}
+            exp_annotations:
+              summary: "gateway.certificate expires within two weeks."
+              runbook: "Renew it; vsd reads the new files by itself."

@@ -1,0 +1,116 @@
+# Each alert has a test in alerts.test.yml: promtool test rules alerts.test.yml
+groups:
+  - name: v-stack
+    rules:
+      - alert: VsdUnreachable
+        expr: up{job="vsd"} == 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "A node does not answer Prometheus."
+          runbook: "Run `systemctl status vsd` there; if it runs, the token may have expired."
+      - alert: VsdNoLeader
+        expr: max by (job) (vsd_raft_has_leader) == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The cluster has no quorum: videos play, and nothing can be changed."
+          runbook: "Start the nodes that `vsctl cluster status --stale` lacks."
+      - alert: VsdNodeDown
+        expr: max by (job) (vsd_cluster_nodes{state="down"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A node is down."
+          runbook: "`vsctl node ls` names it. Start it, or replace it with `vsctl node rm`."
+      - alert: VsdChunksMissing
+        expr: max by (job) (vsd_cluster_chunks{state="missing"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "Parts of videos cannot be read."
+          runbook: "Start nodes and mount disks that `vsctl status` names; else `vsctl backup restore`."
+      - alert: VsdChunksDegraded
+        expr: max by (job) (vsd_cluster_chunks{state="degraded"}) > 0
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "Chunks have lacked a copy for half an hour."
+          runbook: "`vsctl repair status` says what repair waits for."
+      - alert: VsdRepairPaused
+        expr: max by (job) (vsd_cluster_paused{work="repair"}) == 1
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "Repair is paused."
+          runbook: "Run `vsctl repair resume`."
+      - alert: VsdDisksFillUp
+        expr: min by (job) (vsd_cluster_disk_left_seconds) < 7 * 86400
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "The disks are full within a week."
+          runbook: "Add a disk or a node; `vsctl df` shows what the trash holds."
+      - alert: VsdDiskNearlyFull
+        expr: vsd_dir_disk_free_bytes / vsd_dir_disk_bytes < 0.15
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A disk is 85 % full."
+          runbook: "Add a disk or a node; `vsctl df` shows what the trash holds."
+      - alert: VsdDiskUnusable
+        expr: vsd_dirs_lost > 0 or vsd_dir_writable == 0 or vsd_dir_slow == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A disk is missing, read-only or stalled."
+          runbook: "`vsctl doctor` names it, and the remedy."
+      - alert: VsdDiskRots
+        expr: increase(vsd_corrupt_reads_total[1h]) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A disk has returned damaged chunks."
+          runbook: "Repair replaces them. If it goes on, `vsctl node drain` it and replace the disk."
+      - alert: VsdScrubOverdue
+        expr: time() - vsd_dir_scrub_ended_timestamp_seconds > 35 * 86400
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Chunks have not been checked for 35 days."
+          runbook: "Run `vsctl scrub start --node NODE`."
+      - alert: VsdBackupOld
+        expr: time() - max by (job) (vsd_cluster_backup_timestamp_seconds) > 8 * 86400
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "No backup was completed for 8 days."
+          runbook: "Run `vsctl backup create DIR`, and look at its timer."
+      - alert: VsdLeaderChangesOften
+        expr: max by (job) (increase(vsd_raft_elections_total[15m])) > 5
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The leader changes again and again."
+          runbook: "Look at disk-sync and election-timing in `vsctl doctor -o wide`."
+      - alert: VsdRequestsFail
+        expr: sum by (job) (rate(vsd_requests_total{outcome="failed"}[10m])) / sum by (job) (rate(vsd_requests_total[10m])) > 0.05
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "More than 5 % of the requests fail."
+          runbook: "Read `vsctl logs`."
+      - alert: VsdPasswordsGuessed
+        expr: sum by (job) (increase(vsd_logins_total{outcome!="ok"}[10m])) > 20
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Many log-ins have failed."
+          runbook: "`vsctl audit ls --refused` shows from where."
+      - alert: VsdCertificateExpires
+        expr: vsd_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "gateway.certificate expires within two weeks."
+          runbook: "Renew it; vsd reads the new files by itself."

@@ -1,0 +1,16 @@
+# man/guide/monitoring.md says where the token and the certificate come from. Without accounts, leave out the three keys for them.
+global:
+  scrape_interval: 15s
+  evaluation_interval: 15s
+
+rule_files: [alerts.yml]
+
+scrape_configs:
+  - job_name: vsd
+    scheme: https
+    authorization:
+      credentials_file: metrics.token
+    tls_config:
+      ca_file: authority.pem
+    static_configs:
+      - targets: ["10.0.0.11:7400", "10.0.0.12:7400", "10.0.0.13:7400"]
