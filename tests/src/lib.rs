@@ -26,6 +26,7 @@ mod proxy;
 pub mod raft_trace;
 pub mod random;
 pub mod repo;
+pub mod secured;
 pub mod storage;
 mod tools;
 pub mod wait;
