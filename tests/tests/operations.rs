@@ -1,0 +1,398 @@
+//! What an operator watches: `vsctl doctor`, `top`, `logs` and `events`, `/healthz`, `/metrics`, the cluster version.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs::{self, File, Permissions},
+    io::Write,
+    os::unix::fs::PermissionsExt,
+    path::PathBuf,
+    process::{Child, Command, Stdio},
+    time::Instant,
+};
+
+use nix::sys::signal::Signal;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use vs_tests::{
+    Cluster, Node, Output, Tools, http,
+    media::{Clip, numbered},
+    process::signal,
+    program::{self, bare, code_of, run},
+    repo,
+    storage::{Video, await_healthy, await_repair_idle, flip_bit, list_chunks},
+    wait::{poll_slowly, wait_for},
+};
+
+/// What the release before this one stored and served.
+const PREVIOUS: &str = "tests/fixtures/1c6f023";
+
+fn vsctl(tools: &Tools, line: &str) -> Output {
+    tools.vsctl(&line.split(' ').collect::<Vec<_>>())
+}
+
+#[track_caller]
+fn must(tools: &Tools, line: &str) {
+    let _ = vsctl(tools, line).ok();
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_else(|| panic!("not text: {value}"))
+}
+
+fn store(node: &Node, number: u64, title: &str) -> Video {
+    Video::store(node.tools(), &numbered(Clip::Short, number, &node.work_dir()), &["--title", title])
+}
+
+/// A program that goes on, and whose output is read meanwhile. Killed when dropped.
+struct Watched {
+    child: Child,
+    output: PathBuf,
+}
+
+impl Watched {
+    fn start(command: &mut Command, output: PathBuf) -> Self {
+        let file = File::create(&output).expect("the file is created");
+        Self {
+            child: command.stdin(Stdio::piped()).stdout(file).stderr(Stdio::null()).spawn().expect("it starts"),
+            output,
+        }
+    }
+
+    fn shown(&self) -> String {
+        String::from_utf8_lossy(&fs::read(&self.output).expect("the file is readable")).into_owned()
+    }
+
+    /// Waits until it has shown a text so many times.
+    #[track_caller]
+    fn await_text(&mut self, text: &str, times: usize) {
+        wait_for(text, || {
+            assert!(matches!(self.child.try_wait(), Ok(None)), "it has ended: {}", self.shown());
+            (self.shown().matches(text).count() >= times).then_some(())
+        });
+    }
+
+    fn press(&mut self, keys: &str) {
+        self.child.stdin.as_mut().expect("it has an input").write_all(keys.as_bytes()).expect("the keys are typed");
+    }
+
+    fn await_exit(&mut self) -> i32 {
+        code_of(wait_for("its end", || self.child.try_wait().expect("a child can be waited for")))
+    }
+}
+
+impl Drop for Watched {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// The status of each check, for several nodes the first that is not `ok`. Requires remedies, and the matching exit code.
+#[track_caller]
+fn doctor(tools: &Tools, flags: &[&str]) -> BTreeMap<String, String> {
+    let (output, mut checks) = (tools.vsctl(&[&["doctor", "-o", "jsonl"], flags].concat()), BTreeMap::new());
+    let rows = output.json_lines();
+    assert_eq!(output.code, i32::from(rows.iter().any(|row| row["status"] == "failed")), "{output}");
+    for row in rows {
+        assert!(["ok", "warning", "failed"].contains(&text(&row["status"])) && row["detail"] != "", "{row}");
+        assert_eq!(row["remedy"].is_string(), row["status"] != "ok", "{row}");
+        let status = checks.entry(text(&row["check"]).to_owned()).or_insert("ok".to_owned());
+        if status == "ok" {
+            text(&row["status"]).clone_into(status);
+        }
+    }
+    checks
+}
+
+#[track_caller]
+fn assert_checks(checks: &BTreeMap<String, String>, status: &str, names: &[&str]) {
+    names.iter().for_each(|name| assert_eq!(checks[*name], status, "{name} in {checks:?}"));
+}
+
+/// The names of the problems in `/healthz`.
+#[track_caller]
+fn problems(node: &Node) -> Vec<String> {
+    let answer = http::get(node.addr(), "/healthz").expect("the node answers");
+    let body: Value = serde_json::from_slice(&answer.body).expect("it is JSON");
+    let problems = body["problems"].as_array().expect("problems are a list");
+    assert_eq!(answer.status, if problems.is_empty() { 200 } else { 503 }, "{body}");
+    assert!(problems.iter().all(|problem| !text(&problem["remedy"]).is_empty()), "{body}");
+    problems.iter().map(|problem| text(&problem["check"]).to_owned()).collect()
+}
+
+#[track_caller]
+fn await_problems(node: &Node, names: &[&str]) {
+    poll_slowly(&format!("the problems {names:?}"), || (problems(node) == names).then_some(()));
+}
+
+#[track_caller]
+fn await_metric(node: &Node, name: &str, is_right: impl Fn(f64) -> bool) {
+    poll_slowly(name, || node.metrics().get(name).is_some_and(|value| is_right(*value)).then_some(()));
+}
+
+#[test]
+fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
+    let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
+    let [key, ffmpeg, first, second] = ["key", "ffmpeg", "a", "b"].map(|name| folder.path().join(name));
+    let _ = run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
+    let _ = run(bare("sh").args(["-c", "mkdir a b && ln -s \"$(command -v ffmpeg)\""]).current_dir(folder.path())).ok();
+    let mut node = Node::start(&[
+        &format!("storage.key_file={}", key.display()),
+        &format!("media.ffmpeg={}", ffmpeg.display()),
+        &format!("storage.dirs={},{}", first.display(), second.display()),
+    ]);
+    let tools = node.tools().clone();
+    let (fixable, others) = (["repair", "secret-files"], ["ffmpeg", "ffmpeg-codecs", "storage-dirs"]);
+    let checks = doctor(&tools, &[]);
+    assert!(checks.len() >= 25, "{checks:?}");
+    assert_checks(
+        &checks,
+        "ok",
+        &["quorum", "clock", "repair", "rebalance", "scrub", "secret-files", "ffmpeg", "storage-dirs"],
+    );
+    assert_checks(&checks, "warning", &["backup", "voters", "copies"]);
+    must(&tools, "backup create b");
+    assert_checks(&doctor(&tools, &[]), "ok", &["backup"]);
+
+    node.stop(Signal::SIGTERM);
+    fs::rename(&second, folder.path().join("unmounted")).expect("the folder is renamed");
+    node.run_by(&["prlimit", "--nofile=1000:1000"]);
+    node.restart();
+    tools.await_available();
+    fs::remove_file(&ffmpeg).expect("the link is removed");
+    fs::set_permissions(&key, Permissions::from_mode(0o644)).expect("the mode is set");
+    ["repair pause", "rebalance pause", "scrub pause"].iter().for_each(|line| must(&tools, line));
+    await_metric(&node, "vsd_cluster_paused{work=\"rebalance\"}", |paused| paused == 1.0);
+    vsctl(&tools, "status").ok().says(&["repair is paused", "rebalance is paused"]);
+    vsctl(&tools, "doctor").says(&["repair is paused", "→ vsctl repair resume", "→ chmod o= "]);
+    for flags in [&["--fix", "--dry-run"][..], &[]] {
+        let checks = doctor(&tools, flags);
+        assert_checks(&checks, "failed", &[&fixable[..], &others].concat());
+        assert_checks(&checks, "warning", &["rebalance", "scrub", "open-files"]);
+    }
+
+    for flags in [&["--fix"][..], &[]] {
+        let checks = doctor(&tools, flags);
+        assert_checks(&checks, "ok", &[&fixable[..], &["rebalance", "scrub"]].concat());
+        assert_checks(&checks, "failed", &others);
+    }
+    assert_eq!(fs::metadata(&key).expect("the key exists").permissions().mode() & 0o007, 0);
+    assert!(!vsctl(&tools, "status").ok().out().contains("paused"));
+}
+
+#[test]
+fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
+    let mut cluster = Cluster::start(3, &[]);
+    let video = store(cluster.node(0), 1, "Evening");
+    await_healthy(cluster.tools(0), &[&video]);
+    await_repair_idle(cluster.tools(0));
+    // a follower must know what only the leader does
+    let leader = cluster.await_leader();
+    let (asked, dead) = ((leader + 1) % 3, (leader + 2) % 3);
+    let tools = cluster.tools(asked).clone();
+    await_problems(cluster.node(asked), &[]);
+    await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"up\"}", |nodes| nodes == 3.0);
+    await_metric(cluster.node(asked), "vsd_cluster_disk_left_seconds", |left| left.is_finite() && left > 0.0);
+
+    cluster.kill(dead);
+    await_problems(cluster.node(asked), &["nodes", "redundancy"]);
+    await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"down\"}", |nodes| nodes == 1.0);
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks > 0.0);
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"missing\"}", |chunks| chunks == 0.0);
+    assert_checks(&doctor(&tools, &[]), "failed", &["nodes", "redundancy", "reachable"]);
+    let logs = vsctl(&tools, "logs");
+    assert!(logs.code == 9 && logs.err.contains(&format!("! n{}", dead + 1)), "{logs}");
+
+    must(&tools, "repair pause");
+    await_problems(cluster.node(asked), &["nodes", "redundancy", "repair"]);
+    await_metric(cluster.node(asked), "vsd_cluster_paused{work=\"repair\"}", |paused| paused == 1.0);
+    poll_slowly("status to tell", || vsctl(&tools, "status").out().find("repair is paused: `vsctl repair resume`"));
+    must(&tools, "repair resume");
+
+    cluster.kill(leader);
+    poll_slowly("the quorum to be missed", || problems(cluster.node(asked)).iter().position(|name| name == "quorum"));
+    await_metric(cluster.node(asked), "vsd_raft_has_leader", |has| has == 0.0);
+    assert_checks(&doctor(&tools, &[]), "failed", &["quorum"]);
+    vsctl(&tools, "top --once").ok().says(&["Evening"]);
+
+    cluster.restart_all(&[dead, leader]);
+    await_problems(cluster.node(asked), &[]);
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks == 0.0);
+}
+
+#[test]
+fn logs_and_events_are_followed_across_a_restart() {
+    let mut node = Node::start(&[]);
+    let tools = node.tools().clone();
+    let follow = |what: &str| {
+        Watched::start(tools.command("vsctl").args([what, "--follow", "-o", "jsonl"]), tools.home().join(what))
+    };
+    let (mut logs, mut events) = (follow("logs"), follow("events"));
+    let (is_ready, video_is_ready) = (r#""message":"ready""#, r#""kind":"video_ready""#);
+    store(&node, 1, "Before");
+    logs.await_text(is_ready, 1);
+    events.await_text(video_is_ready, 1);
+    node.kill();
+    node.restart();
+    store(&node, 2, "After");
+    logs.await_text(is_ready, 2);
+    events.await_text(r#""kind":"upload_ended""#, 2);
+
+    let [logs, events] = [logs, events].map(|mut watched| {
+        signal(watched.child.id(), Signal::SIGINT);
+        assert_eq!(watched.await_exit(), 130);
+        Vec::from_iter(watched.shown().lines().map(|line| serde_json::from_str::<Value>(line).expect("it is JSON")))
+    });
+    assert!(logs.is_sorted_by(|line, next| line["seq"].as_u64() < next["seq"].as_u64()), "none twice: {logs:?}");
+    assert!(logs.iter().all(|line| line["node"] == "n1"), "{logs:?}");
+    assert!(events.iter().zip(1..).all(|(event, seq)| event["seq"] == seq), "none lost, none twice: {events:?}");
+    let ready = events.iter().filter(|event| event["kind"] == "video_ready");
+    assert_eq!(Vec::from_iter(ready.map(|event| text(&event["fields"]["title"]))), ["Before", "After"]);
+
+    assert_eq!(vsctl(&tools, "events -n 2").ok().out().lines().count(), 2);
+    vsctl(&tools, "logs n1").ok().says(&["n1 info  ready", &format!("listen={}", node.addr())]);
+    vsctl(&tools, "logs n7").fails(5, "VS-E0501");
+    vsctl(&tools, "events --follow -o json").fails(2, "VS-E0201");
+}
+
+#[test]
+fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
+    let mut node = Node::start(&[]);
+    let tools = node.tools().clone();
+    store(&node, 1, "Evening");
+    let panes = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
+    let frame = vsctl(&tools, "top --once").ok();
+    assert!(program::is_safe_text(&frame.says(&panes).says(&[node.addr(), "LEADER", "Evening", "video ready"]).out()));
+    vsctl(&tools, "top").fails(2, "VS-E0201").says(&["--once"]);
+
+    let line = format!("stty rows 40 cols 120 && '{}' top && stty -a", program::path("vsctl").display());
+    let mut top = Watched::start(&mut tools.terminal(&line), tools.home().join("screen"));
+    top.await_text("Evening", 1);
+    // only cells that change are drawn, and no other cell has these letters
+    store(&node, 2, "ЖЩЮЯ");
+    top.await_text("ЖЩЮЯ", 1);
+    node.kill();
+    top.await_text("!", 1);
+    top.press("4\t0q");
+    assert_eq!(top.await_exit(), 0);
+    let shown = top.shown();
+    let (_, afterwards) = shown.rsplit_once("\x1b[?1049l").expect("it leaves the alternate screen");
+    assert!(afterwards.contains(" icanon") && afterwards.contains(" echo "), "{afterwards}");
+}
+
+#[test]
+fn only_a_removed_node_can_be_hidden() {
+    let mut cluster = Cluster::start(2, &[]);
+    let tools = cluster.tools(0).clone();
+    vsctl(&tools, "node hide n2").fails(6, "VS-E0601").says(&["only a removed node"]);
+    vsctl(&tools, "node hide n7").fails(5, "VS-E0501");
+    must(&tools, "node rm n2 --yes");
+    cluster.kill(1);
+    must(&tools, "node hide n2 --dry-run");
+    assert_eq!(vsctl(&tools, "node ls -q").ok().out(), "n1\nn2\n");
+
+    must(&tools, "node hide n2");
+    assert_eq!(vsctl(&tools, "node ls -q").ok().out(), "n1\n");
+    assert_eq!(vsctl(&tools, "node ls -q --all").ok().out(), "n1\nn2\n");
+    assert!(!vsctl(&tools, "status").ok().out().contains(cluster.advertised_addr(1)));
+    await_problems(cluster.node(0), &[]);
+    assert_checks(&doctor(&tools, &[]), "ok", &["nodes", "reachable"]);
+}
+
+#[test]
+fn healthcheck_fails_while_the_node_is_frozen_or_dead() {
+    let mut node = Node::start(&[]);
+    node.vsd(&["healthcheck"]).ok().says(&["ready"]);
+    // a container must not be restarted for what a restart does not mend
+    must(node.tools(), "repair pause");
+    let _ = node.vsd(&["healthcheck"]).ok();
+    node.signal(Signal::SIGSTOP);
+    node.vsd(&["healthcheck"]).fails(1, "VS-E0104");
+    node.kill();
+    node.vsd(&["healthcheck"]).fails(1, "VS-E0104").says(&[node.addr()]);
+}
+
+#[test]
+fn json_logs_have_fields_and_a_repeated_warning_once_a_minute() {
+    let node = Node::start(&["log.format=json"]);
+    store(&node, 1, "Evening");
+    let chunks = list_chunks(&node);
+    let path = |chunk: &Value| format!("/chunk/{}/{}", chunk["asset"], text(&chunk["hash"]));
+    let began = Instant::now();
+    for chunk in &chunks[..2] {
+        flip_bit(&node, chunk).expect("the bit is flipped");
+        (0..20).for_each(|_| assert_eq!(http::get(node.addr(), &path(chunk)).expect("the node answers").status, 500));
+    }
+    assert!(node.metrics()["vsd_log_repeats_total"] >= 30.0);
+
+    // the first line with text is the test's own
+    let log = node.log();
+    let parse = |line| serde_json::from_str::<Value>(line).unwrap_or_else(|_| panic!("not JSON: {line}"));
+    let lines: Vec<_> = log.trim().lines().skip(1).map(parse).collect();
+    assert!(
+        lines.iter().all(|line| ["timestamp", "level", "message"].iter().all(|key| line[key].is_string())),
+        "{log}"
+    );
+    assert!(lines.iter().any(|line| line["message"] == "ready" && line["listen"] == node.addr()), "{log}");
+    for chunk in &chunks[..2] {
+        let warnings = lines.iter().filter(|line| line["level"] == "WARN" && line["hash"] == chunk["hash"]).count();
+        assert!((1..=1 + began.elapsed().as_secs() / 60).contains(&(warnings as u64)), "{log}");
+    }
+}
+
+#[test]
+fn the_metrics_of_earlier_releases_keep_their_names_and_labels() {
+    let node = Node::start(&[]);
+    store(&node, 1, "Evening");
+    must(node.tools(), "scrub start --wait");
+    let served = node.metrics();
+    let earlier = fs::read_to_string(repo::root().join(PREVIOUS).join("metrics.txt")).expect("the file is readable");
+    assert!(earlier.lines().count() > 80);
+    let labels = |series: &str| BTreeSet::from_iter(series.split(['{', ',', '}']).map(str::to_owned));
+    let known: BTreeSet<_> = served.keys().map(|series| labels(series)).collect();
+    assert_eq!(Vec::from_iter(earlier.lines().filter(|series| !known.contains(&labels(series)))), [""; 0]);
+    assert!(served.keys().all(|series| series.starts_with("vsd_")), "{served:?}");
+}
+
+/// The node that the release before has stored, run by this build.
+fn upgraded(settings: &[&str]) -> Cluster {
+    Cluster::start_with(1, settings, |_, node| {
+        let archive = repo::root().join(PREVIOUS).join("one-node.tar.gz");
+        let _ = run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(node.work_dir())).ok();
+        fs::rename(node.work_dir().join("n1"), node.data_dir()).expect("the folder is renamed");
+    })
+}
+
+/// The cluster version, and whether there is a way back.
+fn version(tools: &Tools) -> Value {
+    let status = vsctl(tools, "cluster upgrade status -o json").ok().json();
+    json!([status["cluster_version"], status["can_go_back"]])
+}
+
+#[test]
+fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
+    let mut cluster = upgraded(&[]);
+    let tools = cluster.tools(0).clone();
+    store(cluster.node(0), 1, "Meanwhile").assert_reads(&tools);
+    vsctl(&tools, "backup create b").ok().says(&["3 added", "needs cluster version 8"]);
+    cluster.kill(0);
+    cluster.restart(0);
+    vsctl(&tools, "cluster upgrade status").ok().says(&["possible until", "vsctl cluster upgrade finish"]);
+    assert_checks(&doctor(&tools, &["--fix"]), "warning", &["cluster-version"]);
+    vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["no node can go back"]);
+    must(&tools, "cluster upgrade finish --dry-run");
+    assert_eq!(version(&tools), json!([7, true]));
+
+    vsctl(&tools, "cluster upgrade finish --yes").ok().says(&["not possible", "the upgrade is complete"]);
+    assert_eq!(version(&tools), json!([8, false]));
+    must(&tools, "backup create b");
+    assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
+}
+
+#[test]
+fn the_cluster_version_rises_after_the_delay() {
+    let began = Instant::now();
+    let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
+    poll_slowly("the version to rise", || (version(cluster.tools(0)) == json!([8, false])).then_some(()));
+    assert!(began.elapsed().as_secs() >= 3);
+}
