@@ -100,11 +100,16 @@ impl Tools {
 
     /// Runs a line as a person types it: with the programs in `PATH`, and no endpoint in the environment.
     pub fn shell(&self, line: &str) -> Output {
+        program::run(&mut self.shell_command(line))
+    }
+
+    /// The same, not started yet.
+    #[must_use]
+    pub fn shell_command(&self, line: &str) -> Command {
         let mut command = self.with_env(program::bare("sh"));
         let path = format!("{}:{}", program::build_dir().display(), std::env::var("PATH").unwrap_or_default());
-        program::run(
-            command.args(["-c", line]).env("PATH", path).env_remove("VSCTL_ENDPOINT").env_remove("VSPLAY_ENDPOINT"),
-        )
+        command.args(["-c", line]).env("PATH", path).env_remove("VSCTL_ENDPOINT").env_remove("VSPLAY_ENDPOINT");
+        command
     }
 
     #[must_use]

@@ -283,7 +283,11 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
         }
     }
     ben.vsctl(&["show", "Summer"]).fails(5, "VS-E0501");
-    assert_ne!(ben.upload(&file, &["--private"]).id, id, "the same bytes do not give the video away");
+    let own = ben.upload(&file, &["--private", "--title", "SUMMER"]).id;
+    assert_ne!(own, id, "the same bytes do not give the video away");
+    assert_eq!(ben.show("Summer")["id"], own, "nor does its title");
+    let _ = ana.vsctl(&["video", "viewers", id, "--everyone"]).ok();
+    assert_ne!(otto.upload(&file, &["--private"]).id, id, "an operator's private upload hides no other video");
     assert_eq!(titles(&eva), ["Summer"]);
 
     // what is changed holds for those who are logged in already

@@ -212,6 +212,9 @@ fn another_library_and_an_unmounted_disk_are_refused() {
     }
     vsctl(tools, "backup create b --as-files").fails(6, "VS-E0601");
     assert_eq!(contents(), before);
+    fs::remove_file(tools.home().join("b/v-stack/backup.json")).expect("the header is removed");
+    vsctl(&tools.at(other.addr()), "backup create b").fails(6, "VS-E0601");
+    assert_run(tools, "verify b", 0, &[(&video.id, "ok")]);
 
     vsctl(tools, "backup create usb/films").fails(1, "VS-E0103").says(&["mount"]);
     vsctl(tools, "backup verify usb").fails(5, "VS-E0501");
@@ -352,4 +355,29 @@ fn the_snapshot_of_a_running_node_can_be_loaded() {
     let shown = tools.show(&video.id);
     assert_eq!((&shown["title"], &shown["tags"]), (&json!("Latest"), &json!({ "genre": "short" })));
     assert_eq!(tracks(&tools, &video.id), before);
+}
+
+#[test]
+fn a_subtitle_that_replaced_one_of_the_file_comes_back() {
+    let (node, new) = (Node::start(&[]), Node::start(&[]));
+    let (tools, video) = (node.tools(), Video::store(node.tools(), &Clip::Bilingual.path(), &[]));
+    fs::write(tools.home().join("better.srt"), SUBTITLES).expect("the subtitles are written");
+    must(tools, "track rm @last s1 --yes");
+    must(tools, "track add @last better.srt");
+    let added = sha256(&tools.download_track(&video.id, "s1"));
+    must(tools, "backup create b");
+    must(&tools.at(new.addr()), "backup restore b");
+    assert!(tracks(new.tools(), &video.id).iter().any(|track| track["sha256"] == added));
+}
+
+#[test]
+fn a_backup_of_format_1_is_restored() {
+    let (node, backup) = (Node::start(&[]), vs_tests::repo::root().join("tests/fixtures/backup-v1"));
+    for command in ["verify", "restore"] {
+        let _ = node.tools().vsctl(&["backup".as_ref(), command.as_ref(), backup.as_os_str()]).ok();
+    }
+    let shown = node.tools().show("Evening");
+    assert_eq!((&shown["tags"]["genre"], &shown["description"]), (&json!("short"), &json!("Two seconds")));
+    assert!(tracks(node.tools(), "Evening").iter().any(|track| track["kind"] == "subtitle"));
+    assert_eq!(node.tools().download("Evening", &node.work_dir().join("back")), sha256(&backup.join("Evening.mp4")));
 }

@@ -199,9 +199,10 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
     [&secret, &plain].iter().for_each(|dir| fs::create_dir(dir).expect("the folder is created"));
     let dirs = format!("storage.dirs={},{}", secret.display(), plain.display());
     let credentials = format!("CREDENTIALS_DIRECTORY={}", folder.path().display());
-    let cluster = Cluster::start_with(1, &[&dirs, &format!("storage.plain_dirs={}", plain.display())], |_, node| {
-        node.run_by(&["env", &credentials]);
-    });
+    let mut cluster =
+        Cluster::start_with(1, &[&dirs, &format!("storage.plain_dirs={}", plain.display())], |_, node| {
+            node.run_by(&["env", &credentials]);
+        });
     let (node, mut videos) = (cluster.node(0), Vec::new());
     wait_for("a good share of chunks in each directory", || {
         let file = numbered(Clip::Standard, videos.len() as u64, &node.work_dir());
@@ -215,6 +216,11 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
     samples.assert_hidden(node);
     videos.iter().for_each(|video| video.assert_reads(node.tools()));
     assert_eq!(check(node)["detail"], "on; no file needs an earlier key");
+
+    cluster.kill(0);
+    fs::rename(&secret, folder.path().join("unmounted")).expect("the folder is moved");
+    cluster.restart(0);
+    assert_eq!(check(cluster.node(0))["status"], "warn", "the disk that is away may need any key");
 }
 
 #[test]

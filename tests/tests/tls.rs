@@ -138,12 +138,17 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
         admin.items(&["token", "ls"]).iter().all(|token| token["id"] != brief.id).then_some(())
     });
 
+    let _ = admin.vsctl(&["user", "add", "eve", "--role", "admin"]).ok();
+    let eve = Issued::by(&admin, &["token", "create", "--user", "eve"]).save(&admin);
+    let demoted = create(&["--token-file", &eve]);
+    let _ = admin.vsctl(&["user", "set", "eve", "--role", "viewer"]).ok();
     let wrong = Token { secret: Secret([7; 32]), ..once.secret.parse().expect("it is a token") }.reveal();
     for (token, why) in [
         (None, "only with a join token"),
         (Some(&once.secret), "used"),
         (Some(&reusable.secret), "was revoked"),
         (Some(&brief.secret), "has expired"),
+        (Some(&demoted.secret), "no longer an admin"),
         (Some(&wrong), "is not known"),
         (Some(&token_of(&admin)), "one of an account"),
     ] {

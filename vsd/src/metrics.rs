@@ -31,7 +31,7 @@ impl Histogram {
     pub(crate) fn new(bounds_s: &[u32]) -> Self {
         Self {
             sum: 0.0,
-            buckets: bounds_s.iter().copied().map(f64::from).chain([f64::MAX]).map(|bound| (bound, 0)).collect(),
+            buckets: bounds_s.iter().copied().map(f64::from).chain([f64::INFINITY]).map(|bound| (bound, 0)).collect(),
         }
     }
 

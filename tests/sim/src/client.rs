@@ -234,6 +234,7 @@ impl Client {
             on_duplicate: if rng.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
             offered_sha256,
             file_modified_ms: None,
+            access: Default::default(),
         };
         let order = self.world.oracle.uploading(file);
         let mut sent = false;

@@ -99,7 +99,7 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             .hint("`vsctl top --once` prints a frame, `vsctl status --json` data")
             .into());
     }
-    let first = fetch(app).await?;
+    let first = Box::pin(fetch(app)).await?;
     if once {
         return output::write(&first.to_text()).map(|()| Exit::Ok);
     }
@@ -107,7 +107,7 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
     let refresh = async {
         loop {
             tokio::time::sleep(REFRESH_INTERVAL).await;
-            match tokio::time::timeout(REFRESH_TIMEOUT, fetch(app)).await {
+            match tokio::time::timeout(REFRESH_TIMEOUT, Box::pin(fetch(app))).await {
                 Ok(Ok(fresh)) => drop(screens.send_replace(fresh)),
                 Ok(Err(failure)) => screens.send_modify(|old| old.failure = Some(failure.what)),
                 Err(_) => screens.send_modify(|old| old.failure = Some("no node answers".to_owned())),

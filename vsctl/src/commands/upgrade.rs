@@ -91,7 +91,11 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
         None if older.is_empty() => "nothing: the upgrade is complete".to_owned(),
         None => format!("upgrade {}, one at a time", older.join(" ")),
     };
-    let back = if row.can_go_back { "possible until the cluster version rises" } else { "not possible" };
+    let back = if row.can_go_back {
+        "possible until the cluster version rises, except for encrypted chunks"
+    } else {
+        "not possible"
+    };
     format!(
         "cluster version  {}\nnodes can run    {}\ngoing back       {back}\nnext             {next}\n",
         row.cluster_version,

@@ -128,6 +128,7 @@ impl<'a> Upload<'a> {
             on_duplicate: OnDuplicate::Skip,
             offered_sha256: None,
             file_modified_ms: None,
+            access: Default::default(),
         };
         match library.propose_with_retry(Command::UploadBegin(Box::new(begin))).await? {
             Response::Opened { asset, version, ballot, .. } => Ok(Self { library, id, asset, version, ballot }),

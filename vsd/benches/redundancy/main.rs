@@ -16,8 +16,8 @@ mod nodes;
 mod reader;
 mod reclaimed;
 mod repair;
+mod security;
 mod space;
-
 mod upload;
 
 use std::{path::Path, process::ExitCode};
@@ -85,7 +85,7 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 7] = [
+const PARTS: [(&str, Part); 8] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
@@ -93,6 +93,7 @@ const PARTS: [(&str, Part); 7] = [
     ("media", media::measure),
     ("repair", repair::measure),
     ("moves", moves::measure),
+    ("security", security::measure),
 ];
 
 fn main() -> ExitCode {

@@ -50,15 +50,20 @@ impl BenchCluster {
 
     /// Starts a cluster in the named folder, and waits until its nodes vote and store.
     pub(crate) fn start(lab: &BenchContext<'_>, name: &str, count: usize) -> BenchResult<Self> {
+        Self::start_with(lab, name, count, &[])
+    }
+
+    /// The same, with these further arguments for each node.
+    pub(crate) fn start_with(lab: &BenchContext<'_>, name: &str, count: usize, args: &[&str]) -> BenchResult<Self> {
         let root = lab.root.join(name);
         let dirs: Vec<_> = (1..=count).map(|nth| root.join(format!("n{nth}"))).collect();
-        let mut first = Server::vsd(&dirs[0], &["--bootstrap"])?;
+        let mut first = Server::vsd(&dirs[0], &[&["--bootstrap"], args].concat())?;
         first.start()?;
         first.await_ready()?;
         let seed = first.addr.to_string();
         let mut servers = vec![first];
         for dir in &dirs[1..] {
-            let mut server = Server::vsd(dir, &["--join", &seed])?;
+            let mut server = Server::vsd(dir, &[&["--join", &seed], args].concat())?;
             server.start()?;
             servers.push(server);
         }
@@ -101,17 +106,31 @@ impl BenchCluster {
         self.servers.iter().map(|server| server.addr.to_string()).collect()
     }
 
-    /// Kills a follower.
-    pub(crate) fn kill_follower(&mut self) -> BenchResult<()> {
+    /// Kills the leader or the last follower. Returns which node that was.
+    fn kill(&mut self, is_leader: bool) -> BenchResult<usize> {
         let listed = self.listed()?;
         let leads = |server: &Server| {
             let addr = server.addr.to_string();
             listed.iter().any(|node| node["leader"] == true && node["addr"] == addr.as_str())
         };
-        let follower = self.servers.iter_mut().rev().find(|server| !leads(server));
-        let follower = follower.ok_or("no node follows")?;
-        follower.signal(Signal::SIGKILL)?;
-        follower.await_end()
+        let at = self.servers.iter().rposition(|server| leads(server) == is_leader).ok_or("there is no such node")?;
+        self.servers[at].signal(Signal::SIGKILL)?;
+        self.servers[at].await_end().map(|()| at)
+    }
+
+    pub(crate) fn kill_follower(&mut self) -> BenchResult<()> {
+        self.kill(false).map(drop)
+    }
+
+    /// From the death of the leader to the end of a `vsctl` that writes. The node is back when this returns.
+    pub(crate) fn failover_ms(&mut self) -> BenchResult<f64> {
+        let (killed, began) = (self.kill(true)?, Instant::now());
+        self.tools.vsctl(&["settings", "set", "trash.keep", "30d"])?;
+        let took = began.elapsed();
+        self.servers[killed].start()?;
+        self.servers[killed].await_ready()?;
+        self.tools.vsctl(&["cluster", "verify"])?;
+        Ok(took.as_secs_f64() * 1e3)
     }
 
     /// Bytes of chunks that each running node holds.

@@ -91,15 +91,21 @@ pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure>
         }
         _ => {}
     }
-Ok(()) }
+    Ok(())
+}
 
 /// Before a node serves, once it has announced its version. Secures a library of one node that is opened to a network.
 pub(crate) async fn secure_if_exposed(config: &Config, meta: &Meta) -> Result<(), Failure> {
-if config.node.needs_tls() && security(meta)?.is_none() && is_only_voter(meta) { first_start(config, meta).await?; }
-while is_only_voter(meta) && follow_stage(meta).await? {}
-Ok(()) }
+    if config.node.needs_tls() && security(meta)?.is_none() && is_only_voter(meta) {
+        first_start(config, meta).await?;
+    }
+    while is_only_voter(meta) && follow_stage(meta).await? {}
+    Ok(())
+}
 
-fn is_only_voter(meta: &Meta) -> bool { meta.inner.leadership.metrics().membership_config.voter_ids().eq([meta.node().0]) }
+fn is_only_voter(meta: &Meta) -> bool {
+    meta.inner.leadership.metrics().membership_config.voter_ids().eq([meta.node().0])
+}
 
 async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let held = held_upgrade_step(meta.read().await?.tables()).map_err(internal_error)?;

@@ -72,12 +72,10 @@ pub(crate) fn asset_of(view: &View<'_>, record: &VideoRecord) -> Result<AssetRec
 /// The video with this id, prefix of an id, or title, among those that the caller may see.
 pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
     // any other name than a whole id may need a scan of all videos
-    let found = if text.parse::<VideoId>().is_ok() {
-        view.resolve(text)
-    } else {
-        tokio::task::block_in_place(|| view.resolve(text))
-    };
-    match found.map_err(internal_error)?.filter(|video| this_request().caller.may_see(video)) {
+    let request = this_request();
+    let resolve = || view.resolve_among(text, |video| request.caller.may_see(video));
+    let found = if text.parse::<VideoId>().is_ok() { resolve() } else { tokio::task::block_in_place(resolve) };
+    match found.map_err(internal_error)? {
         VideoMatch::One(record) => Ok(*record),
         VideoMatch::None => Err(Failure::new(ErrorCode::NotFound, format!("no video `{text}`")).hint("vsctl ls")),
         VideoMatch::Ambiguous(candidates) => {

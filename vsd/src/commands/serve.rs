@@ -220,7 +220,7 @@ impl RunningNode {
             None => RealDisk::new(path, Some(lock)),
         };
         let (store, registration) = open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
-switch::secure_if_exposed(config, meta).await?;
+        switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
         meta.set_node_info_source(local_node_info(&store, reserve, &config.node.roles));
         let uploader = Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;

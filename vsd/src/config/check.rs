@@ -1,5 +1,6 @@
 //! Checks of values that their types cannot express.
 
+use std::path::PathBuf;
 use std::{net::SocketAddr, time::Duration};
 
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
@@ -26,7 +27,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.check_node(node);
     found.check_log_level(&log.level);
     found.require(metadata.snapshot_entries >= 100, "metadata.snapshot_entries", "must be at least 100");
-    found.check_storage(storage);
+    found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
     let is_below = upload.spool_full_percent <= storage.full_percent;
@@ -125,7 +126,7 @@ impl Findings {
         self.require(is_valid, "log.level", why);
     }
 
-    fn check_storage(&mut self, storage: &StorageConfig) {
+    fn check_storage(&mut self, storage: &StorageConfig, chunk_dirs: &[PathBuf]) {
         self.require(storage.dirs.len() <= DIRS_MAX, "storage.dirs", format!("more than {DIRS_MAX} directories"));
         for (nth, dir) in storage.dirs.iter().enumerate() {
             let shown = dir.display();
@@ -134,7 +135,7 @@ impl Findings {
         }
         for dir in &storage.plain_dirs {
             self.require(
-                storage.dirs.contains(dir),
+                chunk_dirs.contains(dir),
                 "storage.plain_dirs",
                 format!("{} is not in storage.dirs", dir.display()),
             );

@@ -26,7 +26,8 @@ const DEFAULT_HEADERS: [(&str, &str); 7] = [
     ("cache-control", "no-cache"),
     ("content-security-policy", "default-src 'none'; frame-ancestors 'none'"),
     ("cross-origin-resource-policy", "same-origin"),
-    ("referrer-policy", "same-origin"),
+    // the path of a link is its secret
+    ("referrer-policy", "strict-origin"),
     ("vary", "origin"),
     ("vs-api-version", API_VERSION),
     ("x-content-type-options", "nosniff"),

@@ -45,7 +45,7 @@ impl Gateway {
     pub(super) async fn begin_upload(&self, mut fields: HashMap<String, String>, size: u64) -> Result<Upload, Failure> {
         let mut field = |name| fields.remove(name).unwrap_or_default();
         let mut request = v1::BeginRequest {
-            private: !field("private").is_empty(),
+            private: !matches!(field("private").as_str(), "" | "false" | "0"),
             upload: UploadId::from_random(rand::random()).to_string(),
             file_name: field("filename"),
             title: field("title"),

@@ -13,7 +13,7 @@ use vs_wire::v1;
 use vsd_core::access::caller::check_token;
 use vsd_core::meta::{
     AccessCommand, Command,
-    table::{AuditFacts, Grant, NodeRecord, NodeSpec, Reason, Response},
+    table::{AccountRole, AuditFacts, Grant, NodeRecord, NodeSpec, Reason, Response},
 };
 
 use super::meta_node::MetaNode;
@@ -90,6 +90,11 @@ impl MetaNode {
         let token = check_token(token, "token", wall_ms()).map_err(|failure| failure.hint(JOIN_HINT))?;
         if !matches!(token.grant, Grant::Join { .. }) {
             return Err(token_needed().because("this token is one of an account"));
+        }
+        let maker =
+            token.account.map(|id| self.state.read().view().account(id)).transpose().map_err(MetaError::from)?;
+        if maker.flatten().is_some_and(|maker| maker.role != AccountRole::Admin) {
+            return Err(token_needed().because("who made this token is no longer an admin"));
         }
         self.proposals
             .propose(CommandOrigin::Node, AccessCommand::TokenUse { hash, key: key_of(join)? }.into())

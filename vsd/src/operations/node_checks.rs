@@ -71,8 +71,11 @@ fn storage(config: &Config, services: &Services) -> [Check; 3] {
     let old_uploads =
         spool.uploads().unwrap_or_default().into_iter().filter(|upload| spool.needs_old_key(*upload)).count() as u64;
     let old_files = sum(services, |stats| stats.superblocks_to_reencrypt) + old_uploads;
+    let is_on = key_file(&config.storage).is_some();
+    let is_unknown = is_on && !unusable.is_empty();
     let encryption = match old_files {
-        0 if key_file(&config.storage).is_none() => "off".to_owned(),
+        0 if !is_on => "off".to_owned(),
+        0 if is_unknown => "on; a directory that cannot be used may need an earlier key".to_owned(),
         0 => "on; no file needs an earlier key".to_owned(),
         files => format!("{} not written with the current key", counted(files, "file")),
     };
@@ -84,7 +87,7 @@ fn storage(config: &Config, services: &Services) -> [Check; 3] {
         Check::new("damaged-copies", format!("{} found damaged and not yet repaired", counted(damaged, "chunk")))
             .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
         Check::new("encryption", encryption)
-            .warn_if(old_files > 0, "keep the earlier keys until this is done: `vsctl compact status`"),
+            .warn_if(old_files > 0 || is_unknown, "keep the earlier keys until this is done: `vsctl compact status`"),
     ]
 }
 
@@ -174,7 +177,8 @@ async fn media(config: &Config) -> [Check; 3] {
 
 async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4] {
     let (tls, root) = (services.meta.tls(), &config.node.data_dir);
-    let is_exposed = tls.is_open() && !config.node.listen.ip().is_loopback();
+    let ports = [Some(config.node.listen), config.gateway.http_listen.parse().ok()];
+    let is_exposed = tls.is_open() && ports.iter().flatten().any(|addr| !addr.ip().is_loopback());
     let who = match tls.is_open() {
         true if is_exposed => "anybody on the network can change the library",
         true => "only this machine can connect",

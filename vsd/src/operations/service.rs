@@ -71,12 +71,11 @@ impl Operations for OperationsService {
     }
 
     async fn check_cluster(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
-        answer(async {
-            Ok(to_wire(
-                cluster_checks::run(&Health::of(&self.services).await?, &self.services, request.get_ref().fix).await,
-            ))
-        })
-        .await
+        let check = async {
+            let health = Health::of(&self.services).await?;
+            Ok(to_wire(cluster_checks::run(&health, &self.services, request.get_ref().fix).await))
+        };
+        answer(Box::pin(check)).await
     }
 
     async fn get_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {

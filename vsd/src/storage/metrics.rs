@@ -124,7 +124,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     fn write_latency_metrics(&self, to: &mut Metrics) {
         for dir in self.dirs() {
             let histogram = &dir.counters.put_latency;
-            let bounds = LATENCY_BOUNDS_MS.iter().map(|ms| Duration::from_millis(*ms).as_secs_f64()).chain([f64::MAX]);
+            let bounds =
+                LATENCY_BOUNDS_MS.iter().map(|ms| Duration::from_millis(*ms).as_secs_f64()).chain([f64::INFINITY]);
             let buckets = bounds.zip(histogram.buckets.iter().map(|bucket| bucket.load(Relaxed))).collect();
             let value = Value::Histogram(Histogram {
                 sum: Duration::from_micros(histogram.total_us.load(Relaxed)).as_secs_f64(),

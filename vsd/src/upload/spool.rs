@@ -85,9 +85,9 @@ impl Spool {
         self.tags(upload).exists()
     }
 
-    /// Whether an upload here is plain, or has an earlier key.
+    /// Whether an upload here is plain, or has another key than the current one.
     pub(crate) fn needs_old_key(&self, upload: UploadId) -> bool {
-        self.cipher(upload).is_ok_and(|cipher| !self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
+        !self.cipher(upload).is_ok_and(|cipher| self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
     }
 
     pub(crate) fn read(&self, upload: UploadId, at: u64, bytes: usize) -> io::Result<Bytes> {

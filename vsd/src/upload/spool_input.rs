@@ -5,6 +5,7 @@ use std::{
     convert::Infallible,
     io,
     net::{Ipv4Addr, SocketAddr},
+    time::Duration,
 };
 
 use axum::body::Body;
@@ -18,6 +19,8 @@ use vs_core::id::UploadId;
 use super::spool::{Spool, blocking};
 
 const PIECE_BYTES: u32 = 1 << 20;
+const SOCKETS: &str = "/proc/net/tcp";
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Can be read until it is dropped.
 #[derive(Debug)]
@@ -33,13 +36,16 @@ impl SpoolInput {
         }
         let (listener, spool) = (TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?, spool.clone());
         let (own, length) = (listener.local_addr()?, std::fs::metadata(spool.path(upload))?.len());
+        std::fs::metadata(SOCKETS)?;
         let server = tokio::spawn(async move {
-            while let Ok((stream, peer)) = listener.accept().await {
+            loop {
+                let (stream, peer) = retried(|| listener.accept()).await;
+                let sockets = retried(|| tokio::fs::read_to_string(SOCKETS)).await;
                 let spool = spool.clone();
                 let service = service_fn(move |request| {
                     std::future::ready(Ok::<_, Infallible>(answer(spool.clone(), upload, length, &request)))
                 });
-                if user_of(peer, own) == Some(nix::unistd::geteuid().as_raw()) {
+                if user_of(&sockets, peer, own) == Some(nix::unistd::geteuid().as_raw()) {
                     tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service));
                 }
             }
@@ -48,14 +54,26 @@ impl SpoolInput {
     }
 }
 
+/// A passing error, such as too many open files, must not reach ffmpeg: the file would count as malformed.
+async fn retried<T, F: Future<Output = io::Result<T>>>(attempt: impl Fn() -> F) -> T {
+    loop {
+        match attempt().await {
+            Ok(value) => return value,
+            Err(error) => tracing::warn!(%error, "cannot serve the spool to ffmpeg; will retry"),
+        }
+        tokio::time::sleep(RETRY_PAUSE).await;
+    }
+}
+
 /// Who owns the socket that is connected from `peer` to `own`.
-fn user_of(peer: SocketAddr, own: SocketAddr) -> Option<u32> {
+fn user_of(sockets: &str, peer: SocketAddr, own: SocketAddr) -> Option<u32> {
     let [from, to] =
         [peer, own].map(|addr| format!("{:08X}:{:04X}", u32::from_ne_bytes(Ipv4Addr::LOCALHOST.octets()), addr.port()));
-    let sockets = std::fs::read_to_string("/proc/net/tcp").ok().filter(|_| peer.ip() == own.ip())?;
-    sockets.lines().find_map(|line| match line.split_whitespace().collect::<Vec<_>>()[..] {
-        [_, local, remote, "01", _, _, _, user, ..] if local == from && remote == to => user.parse().ok(),
-        _ => None,
+    sockets.lines().filter(|_| peer.ip() == own.ip()).find_map(|line| {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            [_, local, remote, "01", _, _, _, user, ..] if local == from && remote == to => user.parse().ok(),
+            _ => None,
+        }
     })
 }
 

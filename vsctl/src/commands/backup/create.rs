@@ -114,7 +114,11 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
             outcome => report.add(video.id.parse()?, &video.title, outcome),
         }
     }
-    copier.mark_removed(&listed, &mut report).await?;
+    if app.connection.stale.value {
+        app.print_message("! with --stale a node may not list every video, so none counts as removed");
+    } else {
+        copier.mark_removed(&listed, &mut report).await?;
+    }
     if !app.dry_run && !report.has_failures() {
         let record = |client: Client, request| async move { client.operations().record_backup(request).await };
         if let Err(failure) = app.query("RecordBackup", v1::RecordBackupRequest {}, record).await {

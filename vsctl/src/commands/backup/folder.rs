@@ -81,7 +81,9 @@ pub(super) struct Backup {
 
 impl Backup {
     pub(super) fn exists(root: &Path) -> bool {
-        root.join(OWN).join("backup.json").exists()
+        let own = root.join(OWN);
+        own.join("backup.json").exists()
+            || fs::read_dir(own.join("videos")).is_ok_and(|mut records| records.next().is_some())
     }
 
     pub(super) fn empty(root: &Path) -> Self {
@@ -95,13 +97,16 @@ impl Backup {
 
     pub(super) fn open(root: &Path) -> Result<Self, Failure> {
         let path = root.join(OWN).join("backup.json");
-        let text = fs::read(&path).map_err(|error| match error.kind() {
-            ErrorKind::NotFound => {
-                Failure::new(ErrorCode::NotFound, format!("there is no backup in {}", root.display()))
-                    .hint(format!("mount its disk, or make one: `vsctl backup create {}`", shell_quote_path(root)))
+        let text = match fs::read(&path) {
+            Ok(text) => text,
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(file_error(&path, "read", &error)),
+            // the videos do not depend on it
+            Err(_) if Self::exists(root) => json!(Self::empty(root).header).to_string().into_bytes(),
+            Err(_) => {
+                return Err(Failure::new(ErrorCode::NotFound, format!("there is no backup in {}", root.display()))
+                    .hint(format!("mount its disk, or make one: `vsctl backup create {}`", shell_quote_path(root))));
             }
-            _ => file_error(&path, "read", &error),
-        })?;
+        };
         if serde_json::from_slice::<Value>(&text).is_ok_and(|header| header["format"].as_u64() > Some(FORMAT.into())) {
             return Err(
                 Failure::new(ErrorCode::NotSupported, "the backup was made by a newer vsctl").hint("vsctl version")

@@ -4,6 +4,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     process::Stdio,
+    time::Duration,
 };
 
 use clap::Args;
@@ -12,8 +13,8 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
     limit::{ID_PREFIX_MIN, SIDECAR_BYTES_MAX, SIDECARS_MAX},
-    manifest::ORIGINAL_TRACK,
-    text::{is_same_text, sanitize},
+    manifest::{ORIGINAL_TRACK, TrackKind},
+    text::{is_same_text, sanitize, shell_quote_path},
 };
 use vs_wire::v1;
 
@@ -37,6 +38,8 @@ use crate::{
         },
     },
 };
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -86,6 +89,20 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     };
     let mut records: Vec<_> = backup.records.values().filter(is_wanted).collect();
     records.sort_by_key(|record| record.created_at_ms);
+    // earlier releases would give the videos new ids, and show the private ones
+    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
+    if app
+        .query("GetUpgrade", v1::GetUpgradeRequest {}, get)
+        .await
+        .is_err_and(|failure| failure.code == ErrorCode::NotSupported)
+    {
+        return Err(Failure::new(ErrorCode::NotSupported, "this library runs a release without backups")
+            .hint(format!(
+                "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
+                shell_quote_path(&args.dir)
+            ))
+            .into());
+    }
     let (current, cluster) = (settings::fetch_settings(app).await?, find_cluster(app).await?);
     if args.videos.is_empty() {
         backup.unreadable.iter().for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
@@ -122,7 +139,10 @@ impl Restorer<'_> {
             Some(video) if video.status() == v1::VideoStatus::Trashed => return Ok(("trashed", 0)),
             Some(video) if video.damaged => ("repaired", false),
             // an earlier run may have ended before the last steps; nobody has changed the video since
-            Some(video) if video.revision <= 1 && self.cluster != self.backup.header.cluster && !self.app.dry_run => {
+            Some(video) if video.revision <= 1 && video.created_at_ms != record.created_at_ms && !self.app.dry_run => {
+                while self.find(record).await?.is_some_and(|video| video.status() == v1::VideoStatus::Processing) {
+                    tokio::time::sleep(POLL_INTERVAL).await;
+                }
                 return self.complete(record).await.map(|()| ("present", 0));
             }
             Some(_) => return Ok(("present", 0)),
@@ -157,7 +177,7 @@ impl Restorer<'_> {
         has
     }
 
-    fn sidecars(&self, record: &Record) -> Result<Vec<v1::Sidecar>, Failure> {
+    fn read(&self, record: &Record, is_wanted: impl Fn(&&TrackFile) -> bool) -> Result<Vec<v1::Sidecar>, Failure> {
         let read = |file: &TrackFile| {
             let path = self.backup.root.join(&file.path);
             Ok(v1::Sidecar {
@@ -165,7 +185,7 @@ impl Restorer<'_> {
                 language: file.language.clone(),
             })
         };
-        record.files.iter().filter(|file| file.is_sidecar).map(read).collect()
+        record.files.iter().filter(is_wanted).map(read).collect()
     }
 
     async fn upload(&self, record: &Record, is_new: bool) -> Result<(), Failure> {
@@ -179,7 +199,7 @@ impl Restorer<'_> {
             Some(scratch) => join_tracks(&self.backup.root, record, scratch.path()).await?,
             None => original.map(|file| self.backup.root.join(&file.path)).unwrap_or_default(),
         };
-        let (mut sidecars, mut bytes) = (self.sidecars(record)?, 0);
+        let (mut sidecars, mut bytes) = (self.read(record, |file| file.is_sidecar)?, 0);
         sidecars.truncate(SIDECARS_MAX);
         sidecars.retain(|sidecar| {
             bytes += sidecar.data.len();
@@ -230,7 +250,9 @@ impl Restorer<'_> {
         let add = |client: Client, request| async move { client.meta().add_track(request).await };
         let request = v1::AddTrackRequest { video: video.clone(), ..Default::default() };
         let is_missing = |sidecar: &v1::Sidecar| tracks.iter().all(|track| track.sha256 != Hash::of(&sidecar.data));
-        for sidecar in self.sidecars(record)?.into_iter().filter(is_missing) {
+        // a subtitle of the file may have been replaced by another with its name
+        let added = self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
+        for sidecar in added.into_iter().filter(is_missing) {
             app.mutate("AddTrack", v1::AddTrackRequest { sidecar: Some(sidecar), ..request.clone() }, add).await?;
         }
         if record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name)) {

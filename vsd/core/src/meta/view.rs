@@ -53,26 +53,6 @@ pub enum VideoMatch {
     None,
 }
 
-impl VideoMatch {
-    /// Among these videos only.
-    #[must_use]
-    pub fn filter(self, is_kept: impl Fn(&VideoRecord) -> bool) -> Self {
-        match self {
-            Self::One(video) if is_kept(&video) => Self::One(video),
-            Self::Ambiguous(mut videos) => {
-                let may_be_more = videos.len() == CANDIDATES_MAX;
-                videos.retain(is_kept);
-                if videos.len() > 1 || may_be_more && !videos.is_empty() {
-                    Self::Ambiguous(videos)
-                } else {
-                    videos.pop().map_or(Self::None, |video| Self::One(video.into()))
-                }
-            }
-            _ => Self::None,
-        }
-    }
-}
-
 /// A setting and whether somebody set it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingValue {
@@ -147,21 +127,33 @@ impl<'a> View<'a> {
     /// The video that `text` names: an id, a prefix of one or an exact title. Or else the name of its file or a prefix of the
     /// shortest length, which words such as "300" and "Ace" look like. Last, a title or file name in another case or Unicode form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
+        self.resolve_among(text, |_| true)
+    }
+
+    /// As if there were no other videos than the visible ones.
+    pub fn resolve_among(&self, text: &str, is_visible: impl Fn(&VideoRecord) -> bool) -> Read<VideoMatch> {
+        let mut may_be_more = false;
+        let mut visible = |mut videos: Vec<VideoRecord>| {
+            may_be_more = videos.len() > CANDIDATES_MAX;
+            videos.retain(&is_visible);
+            videos
+        };
         if let Ok(id) = text.parse()
-            && let Some(video) = self.video(id)?
+            && let Some(video) = self.video(id)?.filter(&is_visible)
         {
             return Ok(VideoMatch::One(Box::new(video)));
         }
-        let mut found = self.videos_with_id_or_title(text)?;
+        let mut found = visible(self.videos_with_id_or_title(text)?);
         if found.is_empty() {
-            found = [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat();
+            found =
+                visible([self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat());
         }
         if found.is_empty() && text.parse::<VideoId>().is_err() {
-            found = self.videos_with_folded_name(text)?;
+            found = visible(self.videos_with_folded_name(text)?);
         }
         found.sort_by_key(|video| video.id);
         found.dedup_by_key(|video| video.id);
-        if found.len() > 1 {
+        if found.len() > 1 || may_be_more && !found.is_empty() {
             found.truncate(CANDIDATES_MAX);
             return Ok(VideoMatch::Ambiguous(found));
         }

@@ -10,6 +10,7 @@ use vs_client::json::video::session_state_name;
 use vs_wire::{failure_from_wire, v1::SessionState};
 
 use super::frame::Frame;
+use crate::caller::this_request;
 use crate::gateway::{
     http::{Params, Reply},
     state::Shared,
@@ -41,6 +42,9 @@ pub(crate) async fn page(State(gateway): Shared, Params(Posted { id }): Params<P
                 label { "Description" textarea name="description" rows="2" {} }
                 label { "Tags" input name="tags" placeholder="holiday, year=2024"; }
                 label.row { input type="checkbox" name="renditions" value="auto"; "Also make smaller sizes, for slow networks" }
+                @if this_request().caller.account().is_some() {
+                    label.row { input type="checkbox" name="private" value="true"; "Only for me and the operators" }
+                }
                 input type="file" name="file" required aria-label="Video file";
                 .row { button.primary { "Upload" } }
             }

@@ -47,7 +47,11 @@ impl ApplyContext<'_, '_> {
     /// A video of the asset, preferably one that is not in the trash.
     fn video_of_asset(&self, asset: AssetId, upload: &UploadRecord) -> Result<Option<VideoRecord>, ApplyError> {
         let mut videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
-        videos.retain(|video| !upload.access.is_confined || video.access.owner == upload.access.owner);
+        // a private upload of an operator must not hide the video of another account
+        let is_off_limits = |video: &VideoRecord| {
+            upload.access.is_confined || upload.access.viewers.is_some() && video.access.owner.is_some()
+        };
+        videos.retain(|video| video.access.owner == upload.access.owner || !is_off_limits(video));
         let at = videos.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
         Ok((at < videos.len()).then(|| videos.swap_remove(at)))
     }

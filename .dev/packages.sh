@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Tries each way to install in a fresh Debian root, and the unit under systemd. Needs root, and `make deb` before.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+[ "$(id -u)" = 0 ] || { echo "this needs root: sudo -E make packages" >&2; exit 1; }
+command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || apt-get install -y -qq debootstrap systemd-container
+. .dev/env.sh
+target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+base="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/debian"
+if [ ! -d "$base" ]; then
+  rm -rf "$base.new"
+  debootstrap --variant=minbase --include=systemd,dbus "$(. /etc/os-release && echo "$VERSION_CODENAME")" "$base.new" >/dev/null
+  mv "$base.new" "$base"
+fi
+
+root=$(mktemp -d /var/tmp/vs-root-XXXXXX)
+machine=
+trap '[ -z "$machine" ] || { kill "$machine"; wait "$machine"; }; rm -rf --one-file-system "$root"' EXIT
+cp -a "$base/." "$root"
+cp "$target"/debian/v-stack*.deb "$root/root"
+nspawn=(systemd-nspawn --quiet --register=no --keep-unit --directory "$root")
+
+echo "== the packages install what they need"
+"${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /root/*.deb' | tail -1
+
+echo "== make install, and cargo install"
+make --no-print-directory install PREFIX="$root/opt/make" >/dev/null
+cargo install --quiet --locked --git "file://$PWD" --target-dir "$target" --root "$root/opt/cargo" vsctl vsplay
+
+"${nspawn[@]}" --boot --private-network </dev/null >"$root/boot.log" 2>&1 &
+machine=$!
+inside() { nsenter --all --target "$(pgrep --parent "$machine" --exact systemd)" env -i HOME=/root PATH=/usr/sbin:/usr/bin "$@"; }
+for _ in $(seq 60); do inside systemctl is-active --quiet multi-user.target 2>/dev/null && break || sleep 1; done
+inside systemctl is-active --quiet multi-user.target || { cat "$root/boot.log"; exit 1; }
+
+echo "== the unit"
+inside bash -euo pipefail <<'END'
+trap 'echo "failed: $BASH_COMMAND"; journalctl -u vsd -n 30 --no-pager' ERR
+cd /root
+systemd-analyze verify vsd.service
+ls /usr/share/man/man1/{vsd,vsctl,vsplay}.1.gz /usr/share/bash-completion/completions/{vsd,vsctl,vsplay} >/dev/null
+ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=2 -f lavfi -i sine=d=2 -pix_fmt yuv420p film.mp4
+
+# with TLS, accounts and encryption, as the guide describes them
+sed -i 's|^listen = .*|listen = "0.0.0.0:7400"|; s|^advertise = .*|advertise = "127.0.0.1:7400"|' /etc/vsd.toml
+vsd new-key /etc/vsd.key
+mkdir /etc/systemd/system/vsd.service.d
+printf '[Service]\nLoadCredential=storage-key:/etc/vsd.key\n' >/etc/systemd/system/vsd.service.d/key.conf
+vsd init --config /etc/vsd.toml --user vsd
+systemctl daemon-reload
+systemctl enable --now vsd
+vsctl login 127.0.0.1:7400 </var/lib/vsd/admin.token
+vsctl upload film.mp4
+vsctl doctor -o wide | grep 'encryption  *on'
+
+pid=$(systemctl show --value -p MainPID vsd)
+[ "$(stat -c %U "/proc/$pid")" = vsd ]
+grep -q '^CapBnd:\s*0*$' "/proc/$pid/status"
+grep -q '^NoNewPrivs:\s*1' "/proc/$pid/status"
+[[ $(nsenter --mount --target "$pid" touch /var/written 2>&1 || true) = *Read-only* ]]
+
+echo "== a killed node comes back; every build plays"
+kill -9 "$pid"
+sleep 3
+for bin in /usr/bin /opt/make/bin /opt/cargo/bin; do
+  "$bin/vsctl" download @last - --timeout 30s | cmp - film.mp4
+  "$bin/vsplay" @last --headless --no-clock
+done
+/opt/make/bin/vsd healthcheck --config /etc/vsd.toml
+
+echo "== purging the package keeps the videos"
+dpkg --purge v-stack >/dev/null
+[ "$(systemctl is-active vsd || true)" = inactive ]
+ls /var/lib/vsd/chunks/*.vsb >/dev/null
+END
+echo "all ways to install work"
