@@ -17,11 +17,11 @@ root=$(mktemp -d /var/tmp/vs-root-XXXXXX)
 machine=
 trap '[ -z "$machine" ] || { kill "$machine"; wait "$machine"; }; rm -rf --one-file-system "$root"' EXIT
 cp -a "$base/." "$root"
-cp "$target"/debian/v-stack*.deb "$root/root"
+cp "$target"/debian/v-stack*.deb "$root/srv"
 nspawn=(systemd-nspawn --quiet --register=no --keep-unit --directory "$root")
 
 echo "== the packages install what they need"
-"${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /root/*.deb' | tail -1
+"${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /srv/*.deb' | tail -1
 
 echo "== make install, and cargo install"
 make --no-print-directory install PREFIX="$root/opt/make" >/dev/null
@@ -29,14 +29,14 @@ cargo install --quiet --locked --git "file://$PWD" --target-dir "$target" --root
 
 "${nspawn[@]}" --boot --private-network </dev/null >"$root/boot.log" 2>&1 &
 machine=$!
-inside() { nsenter --all --target "$(pgrep --parent "$machine" --exact systemd)" env -i HOME=/root PATH=/usr/sbin:/usr/bin "$@"; }
+inside() { nsenter --all --target "$(pgrep --parent "$machine" --exact systemd)" env -i HOME=/srv PATH=/usr/sbin:/usr/bin "$@"; }
 for _ in $(seq 60); do inside systemctl is-active --quiet multi-user.target 2>/dev/null && break || sleep 1; done
 inside systemctl is-active --quiet multi-user.target || { cat "$root/boot.log"; exit 1; }
 
 echo "== the unit"
 inside bash -euo pipefail <<'END'
 trap 'echo "failed: $BASH_COMMAND"; journalctl -u vsd -n 30 --no-pager' ERR
-cd /root
+cd /srv
 systemd-analyze verify vsd.service
 ls /usr/share/man/man1/{vsd,vsctl,vsplay}.1.gz /usr/share/bash-completion/completions/{vsd,vsctl,vsplay} >/dev/null
 ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=2 -f lavfi -i sine=d=2 -pix_fmt yuv420p film.mp4

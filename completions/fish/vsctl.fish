@@ -1,6 +1,6 @@
 # Print an optspec for argparse to handle cmd's options that are independent of any subcommand.
 function __fish_vsctl_global_optspecs
-    string join \n C/context= e/endpoint= stale timeout= v/verbose color= o/output= json columns= no-headers bytes utc y/yes no-input dry-run q/quiet progress= h/help V/version
+    string join \n C/context= e/endpoint= token-file= stale timeout= v/verbose color= o/output= json columns= no-headers bytes utc y/yes no-input dry-run q/quiet progress= h/help V/version
 end
 
 function __fish_vsctl_needs_command
@@ -26,6 +26,7 @@ end
 
 complete -c vsctl -n "__fish_vsctl_needs_command" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_needs_command" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_needs_command" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_needs_command" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_needs_command" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -69,6 +70,17 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "purge" -d 'Remove video
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "events" -d 'Show what has happened in the cluster'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "backup" -d 'Copy the library into a folder, and get it back'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "login" -d 'Log in to a library, with a token or a password'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logout" -d 'End the session, and forget the token'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "share" -d 'Print a link that plays one video'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "user" -d 'Manage accounts and their roles'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "token" -d 'Make and revoke tokens for programs'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "audit" -d 'Show who changed what, and who was refused'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "video" -d 'Edit, restore and purge videos'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "session" -d 'List, resume and cancel uploads in flight'
@@ -109,11 +121,12 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d '
 new\t'Create another video'
 error\t'Refuse'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'Wait until the upload has reached this state' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -131,6 +144,7 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l private -d 'Other accounts do not see it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the videos in folders'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l no-resume -d 'Start over instead of resuming an earlier upload'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l continue-on-error -d 'Go on with other files when one fails'
@@ -151,6 +165,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l limit -d 'List at mos
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -187,6 +202,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l limit -d 'List at m
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -220,6 +236,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s h -l help -d 'Print
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l fragments -d 'List the fragments of this track instead' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -250,6 +267,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s q -l quiet -d 'Prin
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -280,6 +298,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s q -l quiet -d 'Print 
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -315,6 +334,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l untag -d 'Remove a 
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l if-revision -d 'Refuse unless the video is at this revision' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -346,6 +366,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -s h -l help -d 'Print
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -l untag -d 'Remove a tag; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -376,6 +397,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -s q -l quiet -d 'Print
 complete -c vsctl -n "__fish_vsctl_using_subcommand tag" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -406,6 +428,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -s q -l quiet -d 'Pri
 complete -c vsctl -n "__fish_vsctl_using_subcommand trash" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -436,6 +459,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -s q -l quiet -d 'P
 complete -c vsctl -n "__fish_vsctl_using_subcommand restore" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand purge" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand purge" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand purge" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand purge" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand purge" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -469,6 +493,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand download" -l folder-tag -d '
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -l track -d 'Which track: the uploaded file, or one of those `show` lists' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand download" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -502,6 +527,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand download" -s q -l quiet -d '
 complete -c vsctl -n "__fish_vsctl_using_subcommand download" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand df" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand df" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand df" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand df" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand df" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -532,6 +558,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand df" -s q -l quiet -d 'Print 
 complete -c vsctl -n "__fish_vsctl_using_subcommand df" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -560,49 +587,912 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand status" -l no-input -d 'Neve
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand status" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l once -d 'Print one frame'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand top" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l fix -d 'Resume what is paused, start overdue scrubs, close secret files'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s n -l limit -d 'Begin with so many lines' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s f -l follow -d 'Go on until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s n -l limit -d 'Begin with so many lines' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s f -l follow -d 'Go on until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack; it is remembered'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read the files that are there, and replace damaged ones'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete videos that have left the library; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l removed -d 'Also all videos that had left the library'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l user -d 'Log in with the password of this account' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l authority -d 'Trust this authority without asking' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l name -d 'Name of the context [default: the host]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l password-stdin -d 'Read the password from standard input'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l expires -d 'After this time, or never' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l label -d 'Whom it is for [default: the title]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l download -d 'It also gives the uploaded file'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -a "ls" -d 'List links'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -a "revoke" -d 'End a link at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l all -d 'Also those that have ended'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from revoke" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List links'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "revoke" -d 'End a link at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "ls" -d 'List the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "set" -d 'Change role, password or quota'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "passwd" -d 'Change your own password, and end your other sessions'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l role -d 'What it may do' -r -f -a "viewer\t''
+uploader\t''
+operator\t''
+admin\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l quota -d 'How much it may upload, as in 500GiB, or none' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l password -d 'Ask for a password; without one it can only use tokens'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l password-stdin -d 'Read the password from standard input'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l role -d 'What it may do' -r -f -a "viewer\t''
+uploader\t''
+operator\t''
+admin\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l quota -d 'How much it may upload, as in 500GiB, or none' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l password -d 'Ask for a password; without one it can only use tokens'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l password-stdin -d 'Read the password from standard input'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from rm" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l password-stdin -d 'Read two lines from standard input: the old and the new one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change role, password or quota'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "passwd" -d 'Change your own password, and end your other sessions'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -f -a "create" -d 'Print a new token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -f -a "ls" -d 'List tokens and sessions: yours, or as an admin everybody\'s'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -f -a "revoke" -d 'End a token or a session at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and not __fish_seen_subcommand_from create ls revoke help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l user -d 'Of this account [default: yours]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l scope -d 'What it may do [default: all that the account may]' -r -f -a "read\t''
+upload\t''
+metrics\t''
+operate\t''
+admin\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l expires -d 'After this time, or never' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l label -d 'What it is for' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from create" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l all -d 'Also those that have ended'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from revoke" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from help" -f -a "create" -d 'Print a new token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List tokens and sessions: yours, or as an admin everybody\'s'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from help" -f -a "revoke" -d 'End a token or a session at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand token; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -f -a "ls" -d 'List the audit log, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and not __fish_seen_subcommand_from ls help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l user -d 'Only of this account' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l since -d 'Only of this time, as in 24h' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l limit -d 'At most so many' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l page-token -d 'Go on where an earlier list ended' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l refused -d 'Only refused attempts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the audit log, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -636,6 +1526,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l fragments -d 'List the fragments of this track instead' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -671,6 +1562,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l if-revision -d 'Refuse unless the video is at this revision' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -701,6 +1593,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -731,6 +1624,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from rm" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -761,6 +1655,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -789,15 +1684,50 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l nobody -d 'No other account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l everyone -d 'Every account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "edit" -d 'Change a video\'s title, description or tags'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "viewers" -d 'Choose the accounts that see a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -832,6 +1762,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -863,6 +1794,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l language -d 'Of subtitles [default: by the file\'s name]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -894,6 +1826,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -928,6 +1861,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -962,6 +1896,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -992,11 +1927,12 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'Wait until the upload has reached this state' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1027,6 +1963,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from cancel" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from cancel" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from cancel" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from cancel" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from cancel" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1061,6 +1998,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and not __fish_seen_subcommand_from ls show verify help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1099,6 +2037,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1132,6 +2071,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1163,6 +2103,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from verify" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1196,47 +2137,51 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show where a node keeps one chunk'
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Read chunks from a node\'s disks and check every byte'
 complete -c vsctl -n "__fish_vsctl_using_subcommand chunk; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "ls" -d 'List nodes with their state, disk usage and latency'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "show" -d 'Show one node in detail'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "ping" -d 'Measure how fast nodes answer'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "add" -d 'Add a node: set its zone and weight, and wait until it holds its share'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "rm" -d 'Remove a node for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "drain" -d 'Move everything off a node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "undrain" -d 'Return a drained node to service'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "set" -d 'Change a node\'s zone, or its share of the data'
-complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "ls" -d 'List nodes with their state, disk usage and latency'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "show" -d 'Show one node in detail'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "ping" -d 'Measure how fast nodes answer'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "add" -d 'Add a node: set its zone and weight, and wait until it holds its share'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "rm" -d 'Remove a node for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "drain" -d 'Move everything off a node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "undrain" -d 'Return a drained node to service'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "set" -d 'Change a node\'s zone, or its share of the data'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "token" -d 'Print a token with which a new node joins'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "hide" -d 'Leave a removed node out of lists'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and not __fish_seen_subcommand_from ls show ping add rm drain undrain set token hide help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1254,6 +2199,7 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l all -d 'Also hidden nodes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
@@ -1267,6 +2213,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1297,6 +2244,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from show" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ping" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ping" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ping" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ping" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from ping" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1329,6 +2277,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -l weight -d 'Share of the data, 1 for an ordinary node' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1360,6 +2309,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1393,6 +2343,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from rm" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1424,6 +2375,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from drain" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from undrain" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from undrain" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from undrain" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from undrain" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from undrain" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1456,6 +2408,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -l weight -d 'Share of the data, 1 for an ordinary node' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1484,6 +2437,70 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l ttl -d 'It expires after this time, or never' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l reusable -d 'For any number of nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from token" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from hide" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List nodes with their state, disk usage and latency'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show one node in detail'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "ping" -d 'Measure how fast nodes answer'
@@ -1492,9 +2509,12 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "drain" -d 'Move everything off a node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "undrain" -d 'Return a drained node to service'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change a node\'s zone, or its share of the data'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "token" -d 'Print a token with which a new node joins'
+complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "hide" -d 'Leave a removed node out of lists'
 complete -c vsctl -n "__fish_vsctl_using_subcommand node; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_subcommand_from show plan locate balance help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_subcommand_from show plan locate balance help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_subcommand_from show plan locate balance help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_subcommand_from show plan locate balance help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_subcommand_from show plan locate balance help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1531,6 +2551,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -l epoch -d 'Show this epoch, while something still needs it [default: the current]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1567,6 +2588,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -l zone -d 'Move this node to another zone' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from plan" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1599,6 +2621,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -l segment -d 'Only chunks of this segment, counted from 0' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1630,6 +2653,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from locate" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from balance" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from balance" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from balance" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from balance" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from balance" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1663,46 +2687,50 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "locate" -d 'Show which nodes should hold each chunk of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "balance" -d 'Compare what nodes hold with what they should'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "status" -d 'Show the leader and every member\'s log position'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "watch" -d 'Follow the members until interrupted'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "members" -d 'List the members: who votes, who learns'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "transfer" -d 'Transfer leadership to another voter'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "explain" -d 'Say which failures the voters survive, and why'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "status" -d 'Show the leader and every member\'s log position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "watch" -d 'Follow the members until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "members" -d 'List the members: who votes, who learns'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "transfer" -d 'Transfer leadership to another voter'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "explain" -d 'Say which failures the voters survive, and why'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "secure" -d 'Switch to TLS and accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1733,6 +2761,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1763,6 +2792,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from watch" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1793,6 +2823,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from members" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1821,8 +2852,10 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from transfer" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -l save -d 'Fetch one into a new file, for `vsd snapshot load`' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1853,6 +2886,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from snapshot" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1884,6 +2918,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l nodes -d 'Number of voters [default: those of this cluster]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1912,6 +2947,72 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l prepare -d 'Do not require a log-in yet, so that clients can get theirs first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from secure" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -f -a "status" -d 'Show the versions, and until when nodes can go back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -f -a "finish" -d 'Raise the cluster version now; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from upgrade" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "status" -d 'Show the leader and every member\'s log position'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "watch" -d 'Follow the members until interrupted'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "members" -d 'List the members: who votes, who learns'
@@ -1919,9 +3020,12 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "explain" -d 'Say which failures the voters survive, and why'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "secure" -d 'Switch to TLS and accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1960,6 +3064,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -1990,6 +3095,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from show" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2020,6 +3126,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2050,6 +3157,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from clear" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2080,6 +3188,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from recommend" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from efficiency" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from efficiency" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from efficiency" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from efficiency" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from efficiency" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2116,6 +3225,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_subcommand_from start status pause resume stop help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_subcommand_from start status pause resume stop help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_subcommand_from start status pause resume stop help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_subcommand_from start status pause resume stop help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_subcommand_from start status pause resume stop help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2153,6 +3263,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from start" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2185,6 +3296,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2216,6 +3328,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2247,6 +3360,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2278,6 +3392,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from stop" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2314,6 +3429,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand scrub; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2349,6 +3465,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and not __fish_seen_subcommand_from status start pause resume help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2379,6 +3496,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2409,6 +3527,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from start" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2439,6 +3558,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from pause" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2474,6 +3594,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand repair; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2510,6 +3631,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_se
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and not __fish_seen_subcommand_from start status pause resume stop help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2540,6 +3662,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from start" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2570,6 +3693,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2600,6 +3724,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from pause" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2630,6 +3755,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from resume" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from stop" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from stop" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from stop" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from stop" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from stop" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2666,6 +3792,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand rebalance; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and not __fish_seen_subcommand_from start status pause resume stop help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and not __fish_seen_subcommand_from start status pause resume stop help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and not __fish_seen_subcommand_from start status pause resume stop help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and not __fish_seen_subcommand_from start status pause resume stop help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and not __fish_seen_subcommand_from start status pause resume stop help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2704,6 +3831,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -l garbage-percent -d 'Take superblocks with this much garbage [default: as the node is set]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from start" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2735,6 +3863,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2766,6 +3895,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2797,6 +3927,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2828,6 +3959,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -l node -d 'Ask this node [default: the one that answers]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from stop" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2864,6 +3996,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand compact; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2903,6 +4036,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and not __fish_seen_subcommand_from ls show logs watch retry cancel pause resume help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2934,6 +4068,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2964,6 +4099,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from show" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -2994,6 +4130,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from logs" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3024,6 +4161,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from watch" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3054,6 +4192,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from retry" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3084,6 +4223,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from cancel" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3114,6 +4254,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from pause" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3153,6 +4294,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand job; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3188,6 +4330,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_see
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and not __fish_seen_subcommand_from ls get set reset help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3218,6 +4361,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3248,6 +4392,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from get" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3278,6 +4423,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from reset" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from reset" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from reset" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from reset" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from reset" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3313,6 +4459,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand settings; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and not __fish_seen_subcommand_from failover chaos smart-vs-naive consensus netem redundancy help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3354,6 +4501,7 @@ freeze\t'Stop the process for a while'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l pause-max -d 'Longest acceptable stall of reads and writes' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from failover" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3400,6 +4548,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -l recovery-max -d 'Longest acceptable recovery after a fault' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from chaos" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3436,6 +4585,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l real -d 'Also play a test video from the cluster through each profile [default: 60]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3470,6 +4620,7 @@ node-failure\t'The leader is killed first'
 conflict\t'Two edits at once that expect the same revision'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3500,6 +4651,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from netem" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3532,6 +4684,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l downtime -d 'How much of the time each node is down' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from redundancy" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3569,6 +4722,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and not __fish_seen_subcommand_from run ls compare help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3607,6 +4761,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l seconds -d 'How long they play' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3637,6 +4792,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from run" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3668,6 +4824,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l tolerance -d 'A change of up to this many percent counts as none' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from compare" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3702,6 +4859,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand bench; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3738,6 +4896,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and not __fish_seen_subcommand_from view get set unset path help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3769,6 +4928,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from view" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from get" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from get" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from get" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from get" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from get" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3800,6 +4960,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -l for -d 'For this context only' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3831,6 +4992,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -l for -d 'For this context only' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3861,6 +5023,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from unset" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from path" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from path" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from path" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from path" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from path" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3897,6 +5060,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand config; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3933,6 +5097,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and not __fish_seen_subcommand_from ls add use accept rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3963,6 +5128,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -3994,6 +5160,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4024,6 +5191,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from use" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4054,6 +5222,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from accept" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4090,6 +5259,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand context; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4121,6 +5291,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -s q -l quiet -
 complete -c vsctl -n "__fish_vsctl_using_subcommand completions" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand man" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand man" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand man" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand man" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand man" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4151,6 +5322,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand man" -s q -l quiet -d 'Print
 complete -c vsctl -n "__fish_vsctl_using_subcommand man" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand version" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand version" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand version" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand version" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand version" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4181,6 +5353,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand version" -s q -l quiet -d 'P
 complete -c vsctl -n "__fish_vsctl_using_subcommand version" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4211,6 +5384,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -s q -l quiet -
 complete -c vsctl -n "__fish_vsctl_using_subcommand consistency" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
@@ -4239,50 +5413,76 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l no-input -d 'Nev
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "backup" -d 'Copy the library into a folder, and get it back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "login" -d 'Log in to a library, with a token or a password'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logout" -d 'End the session, and forget the token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "share" -d 'Print a link that plays one video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "user" -d 'Manage accounts and their roles'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "token" -d 'Make and revoke tokens for programs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "audit" -d 'Show who changed what, and who was refused'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "set" -d 'Change role, password or quota'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "passwd" -d 'Change your own password, and end your other sessions'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from token" -f -a "create" -d 'Print a new token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from token" -f -a "ls" -d 'List tokens and sessions: yours, or as an admin everybody\'s'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from token" -f -a "revoke" -d 'End a token or a session at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from audit" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "edit" -d 'Change a video\'s title, description or tags'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "viewers" -d 'Choose the accounts that see a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "ls" -d 'List the tracks of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'
@@ -4300,6 +5500,8 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from node" -f -a "drain" -d 'Move everything off a node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from node" -f -a "undrain" -d 'Return a drained node to service'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from node" -f -a "set" -d 'Change a node\'s zone, or its share of the data'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from node" -f -a "token" -d 'Print a token with which a new node joins'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from node" -f -a "hide" -d 'Leave a removed node out of lists'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from layout" -f -a "show" -d 'Show the nodes of the layout and their shares'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from layout" -f -a "plan" -d 'Show what would move if nodes were added, drained or reweighted'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from layout" -f -a "locate" -d 'Show which nodes should hold each chunk of a video'
@@ -4311,6 +5513,8 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "explain" -d 'Say which failures the voters survive, and why'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "secure" -d 'Switch to TLS and accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "show" -d 'Show the current and target redundancy of videos, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "set" -d 'Set the redundancy of videos, overriding the policy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "clear" -d 'Remove the override; the policy decides again'

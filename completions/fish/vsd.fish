@@ -30,6 +30,9 @@ complete -c vsd -n "__fish_vsd_needs_command" -f -a "init" -d 'Prepare a new nod
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "serve" -d 'Run a node'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "check-config" -d 'Check a configuration file'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "healthcheck" -d 'Ask the node on this machine whether it is ready'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "admin-token" -d 'Print a new admin token; run it on the machine of a running node'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "new-key" -d 'Make a key for encryption at rest, or add the next one'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "fsck" -d 'Check the disks of a stopped node'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
@@ -44,9 +47,10 @@ complete -c vsd -n "__fish_vsd_using_subcommand init" -l data-dir -d 'Where meta
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l advertise -d 'Address that other nodes use for this one' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l token-file -d 'File with a token of `vsctl node token`' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l new -d 'Begin a library although another one was in the data directory'
-complete -c vsd -n "__fish_vsd_using_subcommand init" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand init" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l config -d 'Configuration file' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
@@ -54,10 +58,11 @@ complete -c vsd -n "__fish_vsd_using_subcommand serve" -l data-dir -d 'Where met
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l advertise -d 'Address that other nodes use for this one' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l token-file -d 'File with a token of `vsctl node token`' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l join -d 'Join the cluster of these nodes with an empty data directory' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l dev-faults -d 'Accept faults from labs; the address of the `vsd dev` that started this node' -r
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l bootstrap -d 'Begin a library in an empty data directory, as `vsd init` does'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l new -d 'Begin it although another library was in that directory'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -s h -l help -d 'Print help'
@@ -68,6 +73,27 @@ complete -c vsd -n "__fish_vsd_using_subcommand dev" -l keep -d 'Keep the data o
 complete -c vsd -n "__fish_vsd_using_subcommand dev" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -l print-effective -d 'Print every key with its value'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l config -d 'Configuration file' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l advertise -d 'Address that other nodes use for this one' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l token-file -d 'File with a token of `vsctl node token`' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l insecure -d 'Listen off loopback without TLS and accounts'
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l config -d 'Configuration file' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l advertise -d 'Address that other nodes use for this one' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l token-file -d 'File with a token of `vsctl node token`' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l insecure -d 'Listen off loopback without TLS and accounts'
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand new-key" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l data-dir -d 'Data directory of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l deep -d 'Read every chunk from the disk and check its CRC-32C and SHA-256'
@@ -115,8 +141,9 @@ complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l data-dir -d 'Where me
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l advertise -d 'Address that other nodes use for this one' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l token-file -d 'File with a token of `vsctl node token`' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l set -d 'Set any other key of the configuration' -r
-complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l insecure -d 'Allow other addresses than loopback, without encryption'
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l data-dir -d 'Data directory of the node' -r -F
@@ -124,16 +151,19 @@ complete -c vsd -n "__fish_vsd_using_subcommand recover" -l force-new-cluster -d
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l dry-run -d 'Show what would be done and lost, and change nothing'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s y -l yes -d 'Do not ask for confirmation'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "serve" -d 'Run a node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "check-config" -d 'Check a configuration file'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "fsck" -d 'Check the disks of a stopped node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "serve" -d 'Run a node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "check-config" -d 'Check a configuration file'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "healthcheck" -d 'Ask the node on this machine whether it is ready'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "admin-token" -d 'Print a new admin token; run it on the machine of a running node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "new-key" -d 'Make a key for encryption at rest, or add the next one'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "fsck" -d 'Check the disks of a stopped node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "superblock" -d 'Show what is in a superblock file'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "save" -d 'Write the metadata of a stopped node into a new file'

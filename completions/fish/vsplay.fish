@@ -38,6 +38,7 @@ complete -c vsplay -l cost -d 'Price of a GiB from a node or zone: the cheapest 
 complete -c vsplay -l netem -d 'Slow down the links to N of every three nodes (default 1), as `vsctl lab netem` lists' -r
 complete -c vsplay -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsplay -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsplay -l token-file -d 'Read the token from this file, - for stdin' -r -F
 complete -c vsplay -l timeout -d 'Give up after this long, as in 30s' -r
 complete -c vsplay -l color -d 'Colour output: auto, always or never' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''

@@ -288,6 +288,7 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     assert_eq!(ben.show("Summer")["id"], own, "nor does its title");
     let _ = ana.vsctl(&["video", "viewers", id, "--everyone"]).ok();
     assert_ne!(otto.upload(&file, &["--private"]).id, id, "an operator's private upload hides no other video");
+    let _ = ana.vsctl(&["video", "viewers", id, "eva"]).ok();
     assert_eq!(titles(&eva), ["Summer"]);
 
     // what is changed holds for those who are logged in already
@@ -505,7 +506,10 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
         library.admin().items(&["audit", "ls", "--user", "admin"]).last().map(|entry| &entry["from"]),
         Some(&"127.0.0.1".into())
     );
-    await_entry(library.admin(), &[("action", "POST /login"), ("from", "192.0.2.2"), ("outcome", "ok")]);
+    await_entry(
+        library.admin(),
+        &[("action", "POST /login"), ("who", "eva"), ("from", "192.0.2.2"), ("outcome", "ok")],
+    );
 }
 
 #[test]

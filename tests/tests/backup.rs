@@ -214,7 +214,7 @@ fn another_library_and_an_unmounted_disk_are_refused() {
     assert_eq!(contents(), before);
     fs::remove_file(tools.home().join("b/v-stack/backup.json")).expect("the header is removed");
     vsctl(&tools.at(other.addr()), "backup create b").fails(6, "VS-E0601");
-    assert_run(tools, "verify b", 0, &[(&video.id, "ok")]);
+    assert_run(tools, "verify b", 8, &[(&video.id, "ok")]);
 
     vsctl(tools, "backup create usb/films").fails(1, "VS-E0103").says(&["mount"]);
     vsctl(tools, "backup verify usb").fails(5, "VS-E0501");

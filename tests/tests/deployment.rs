@@ -66,17 +66,20 @@ fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token(
     let (root, addrs) = (folder.path(), [(); 3].map(|()| format!("127.0.0.1:{}", free_port())));
     let tools = Tools::new(root, String::new());
     let succeeds = |line: &str| poll_slowly(line, || Some(tools.shell(line)).filter(|output| output.code == 0));
-    let await_voters = |ids: &[&str]| {
-        poll_slowly("three voters", || {
+    let await_storing = |ids: &[&str]| {
+        poll_slowly("three nodes that store", || {
             let listed = succeeds("vsctl node ls -o json").json();
-            let up = listed["items"].as_array()?.iter().filter(|node| node["voter"] == true && node["state"] == "up");
+            let up = listed["items"]
+                .as_array()?
+                .iter()
+                .filter(|node| node["weight"].as_f64() > Some(0.0) && node["state"] == "up");
             up.map(|node| node["id"].clone()).eq(ids.iter().copied()).then_some(())
         });
     };
     let mut containers: Vec<_> = (0..3).map(|at| container(root, &addrs, at)).collect();
     succeeds(&format!("vsctl login {} < 0/data/admin.token", addrs[0]));
     succeeds("vsctl node token --reusable --ttl never > new && mv new join-token");
-    await_voters(&["n1", "n2", "n3"]);
+    await_storing(&["n1", "n2", "n3"]);
     succeeds(&format!(
         "vsctl login {} < 0/data/admin.token && vsctl upload {}",
         addrs.join(","),
@@ -86,12 +89,12 @@ fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token(
     containers.remove(0).kill();
     fs::remove_dir_all(root.join("0")).expect("the volume is removed");
     containers.push(container(root, &addrs, 0));
-    await_voters(&["n2", "n3", "n4"]);
+    await_storing(&["n2", "n3", "n4"]);
 
     containers.clear();
     fs::remove_file(root.join("join-token")).expect("the token is removed");
     containers.extend((0..3).map(|at| container(root, &addrs, at)));
-    await_voters(&["n2", "n3", "n4"]);
+    await_storing(&["n2", "n3", "n4"]);
     succeeds("vsctl download @last back.mp4");
     assert_eq!(vs_tests::sha256(&root.join("back.mp4")), vs_tests::sha256(&Clip::Short.path()));
 }

@@ -220,7 +220,7 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
     cluster.kill(0);
     fs::rename(&secret, folder.path().join("unmounted")).expect("the folder is moved");
     cluster.restart(0);
-    assert_eq!(check(cluster.node(0))["status"], "warn", "the disk that is away may need any key");
+    assert_eq!(check(cluster.node(0))["status"], "warning", "the disk that is away may need any key");
 }
 
 #[test]

@@ -69,12 +69,8 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl user passwd", AS_ANA, End::AsksForPassword),
     ("vsctl logout", AS_ANA, End::Succeeds),
     ("vsctl video viewers", "vsctl rename $ID diary", End::Succeeds),
-    (
-        "vsctl token revoke",
-        "ID=$(vsctl token create -q --scope read >/dev/null && vsctl token ls -q | tail -1)",
-        End::Succeeds,
-    ),
-    ("vsctl share revoke", "ID=$(vsctl share ls -q | tail -1)", End::Succeeds),
+    ("vsctl token revoke", "ID=$(vsctl token create --columns id --no-headers -o csv)", End::Succeeds),
+    ("vsctl share revoke", "ID=$(vsctl share $ID --columns id --no-headers -o csv)", End::Succeeds),
     ("vsctl node add", "", End::RunsOn),
     ("vsctl node undrain", "", End::Succeeds),
     ("vsctl node rm --lost", "", End::Refused(4)),
@@ -215,6 +211,7 @@ impl Scene {
         shell.env("VSD_NODE_LISTEN", format!("127.0.0.1:{port}")).env("TMPDIR", tools.home());
         let begun = tools.home().join("begun");
         let _ = fs::remove_file(&begun);
+        eprintln!("{command}");
         let mut running = program::start(shell.process_group(0), None);
         if matches!(end, End::RunsOn | End::RunsOnInDev) {
             vs_tests::wait::wait_for("the command to begin", || (begun.exists() || !running.is_alive()).then_some(()));
@@ -238,9 +235,10 @@ fn every_command_of_the_guide_runs() {
     for page in pages.filter(|name| name.ends_with(".md")) {
         let commands = commands(&repo::text(&page).expect("pages are text"));
         let scene = Scene::new(&commands);
-        failures.extend(commands.iter().filter_map(|command| scene.run(command)).map(|why| format!("{page}: {why}")));
+        let failed = commands.iter().filter_map(|command| scene.run(command));
+        failures.extend(failed.inspect(|why| eprintln!("{page}: {why}")).map(|_| page.clone()));
         count += commands.len();
     }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    assert!(failures.is_empty(), "commands fail in {failures:?}");
     assert!(count > 150, "only {count} commands were found");
 }

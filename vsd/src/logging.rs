@@ -78,7 +78,9 @@ impl<S: Subscriber> Layer<S> for Recorder {
             line.fields.insert(field.name().to_owned(), text);
         });
         line.message = line.fields.remove("message").unwrap_or_default();
-        recent().add(line, (level <= Level::WARN).then_some(key), Instant::now())
+        // a change of state is no repeat: without it, the last line would tell the opposite
+        let may_repeat = level <= Level::WARN && !line.fields.contains_key("was");
+        recent().add(line, may_repeat.then_some(key), Instant::now())
     }
 }
 

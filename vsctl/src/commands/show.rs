@@ -221,7 +221,7 @@ mod tests {
         let row = VideoDetailRow::new(&detail, video);
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks description \
                     tags file_name revision note purge_at asset sha256 source redundancy width height missing_ms \
-                    file_modified_at last_viewed_at";
+                    file_modified_at last_viewed_at owner viewers";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -98,7 +98,8 @@ impl Findings {
         }
         let is_addr = gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
         self.require(is_addr, "gateway.http_listen", "is not an address like 0.0.0.0:7480");
-        let is_url = matches!(gateway.url.trim_end_matches('/').split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+        let parts = gateway.url.trim_end_matches('/').split_once("://");
+        let is_url = matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
         self.require(
             gateway.url.is_empty() || is_url,
             "gateway.url",

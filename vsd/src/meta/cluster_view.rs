@@ -354,12 +354,14 @@ impl ClusterMonitor {
 /// Logs which nodes change their state.
 fn log_state_changes(before: &v1::ClusterState, now: &v1::ClusterState) {
     for node in &now.nodes {
-        let was = before.nodes.iter().find(|other| other.id == node.id).map_or("up", |other| other.state.as_str());
+        // one that has just joined may not have been heard yet
+        let unlisted = if before.nodes.is_empty() { "up" } else { "unknown" };
+        let was = before.nodes.iter().find(|other| other.id == node.id).map_or(unlisted, |other| other.state.as_str());
         let (id, now) = (NodeId(node.id), node.state.as_str());
         match now {
             _ if was == now || was == "unknown" => {}
-            "down" | "suspect" => tracing::warn!(node = %id, "the node is {now}"),
-            _ => tracing::info!(node = %id, "the node is {now}"),
+            "down" | "suspect" => tracing::warn!(node = %id, was, "the node is {now}"),
+            _ => tracing::info!(node = %id, was, "the node is {now}"),
         }
     }
 }

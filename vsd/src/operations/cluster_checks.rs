@@ -25,6 +25,7 @@ const BACKUP_DAYS_MAX: u32 = 8;
 const LAG_MAX: u64 = 1_000;
 /// Of voters, storage nodes and zones: with fewer, one failure stops the library or costs videos.
 const REDUNDANT_COUNT: usize = 3;
+const NO_LEADER: &str = "only a leader knows; `vsctl cluster status --stale` shows what this node sees";
 
 /// What should page an operator.
 pub(crate) fn problems(health: &Health) -> Vec<v1::Check> {
@@ -34,7 +35,7 @@ pub(crate) fn problems(health: &Health) -> Vec<v1::Check> {
 
 pub(super) async fn run(health: &Health, services: &Services, fix: bool) -> Vec<Check> {
     let resume_repair = async {
-        crate::caller::audit("resume repair");
+        crate::caller::audit("resume paused work");
         services
             .repair
             .control_repair(v1::OrderRepairRequest { action: v1::RepairAction::Resume.into(), ..Default::default() })
@@ -42,7 +43,7 @@ pub(super) async fn run(health: &Health, services: &Services, fix: bool) -> Vec<
             .map(drop)
     };
     let resume_rebalance = async {
-        crate::caller::audit("resume rebalance");
+        crate::caller::audit("resume paused work");
         services
             .repair
             .control_rebalance(v1::OrderRebalanceRequest {
@@ -53,8 +54,9 @@ pub(super) async fn run(health: &Health, services: &Services, fix: bool) -> Vec<
             .map(drop)
     };
     let state = health.moves.as_ref().map_or("unknown", |(_, rebalance)| &rebalance.state);
-    let rebalance =
-        Check::new("rebalance", format!("rebalance is {state}")).warn_if(state == "paused", "vsctl rebalance resume");
+    let rebalance = Check::new("rebalance", format!("rebalance is {state}"))
+        .warn_if(state == "paused", "vsctl rebalance resume")
+        .warn_if(state == "unknown", NO_LEADER);
     let mended = [repair(health).fix(fix, resume_repair).await, rebalance.fix(fix, resume_rebalance).await];
     availability(health).into_iter().chain(data(health)).chain(mended).chain(production(health)).collect()
 }
@@ -62,16 +64,18 @@ pub(super) async fn run(health: &Health, services: &Services, fix: bool) -> Vec<
 fn availability(health: &Health) -> [Check; 3] {
     let v1::ClusterState { leader, quorum, voters, members, .. } = &health.cluster;
     let leads = leader.map_or("nobody".to_owned(), |leader| NodeId(leader).to_string());
-    let down: Vec<_> =
-        health.nodes(NodeState::Down).map(|node| format!("{} at {} is down", NodeId(node.id), node.addr)).collect();
+    let silent = health.nodes(NodeState::Down).chain(health.nodes(NodeState::Unknown));
+    let silent: Vec<_> = silent.map(|node| format!("{} at {} is {}", NodeId(node.id), node.addr, node.state)).collect();
     let lag = members.iter().map(|member| member.lag).max().unwrap_or(0);
     [
         Check::new("quorum", format!("{leads} leads; {quorum} of {} are needed", counted(voters, "voter")))
             .fail_if(leader.is_none(), "start the nodes that are down; if most are lost: `vsd recover --help`"),
-        Check::new("nodes", list_or(&down, "no node is down"))
-            .fail_if(!down.is_empty(), "start it, or give it up: `vsctl node rm NODE`"),
+        Check::new("nodes", list_or(&silent, "no node is down"))
+            .fail_if(health.nodes(NodeState::Down).next().is_some(), "start it, or give it up: `vsctl node rm NODE`")
+            .warn_if(!silent.is_empty(), NO_LEADER),
         Check::new("raft-lag", format!("the slowest member is {lag} entries behind"))
-            .warn_if(lag > LAG_MAX, "see which in `vsctl cluster status`, and look at its disk and its line"),
+            .warn_if(lag > LAG_MAX, "see which in `vsctl cluster status`, and look at its disk and its line")
+            .warn_if(leader.is_none(), NO_LEADER),
     ]
 }
 
@@ -90,7 +94,7 @@ fn data(health: &Health) -> [Check; 3] {
     let damaged = health.status.videos_by_status.get(v1::Video::DAMAGED).copied().unwrap_or(0);
     let is_below = |days: u32| health.disk_left.is_some_and(|left| left < DAY * days);
     let left = health.disk_left.map_or("nothing was uploaded in the last 30 days".to_owned(), |left| {
-        format!("room for {} at the rate of the last 30", counted(left.as_secs() / DAY.as_secs(), "day"))
+        format!("room for {} at the recent rate", counted(left.as_secs() / DAY.as_secs(), "day"))
     });
     let more_room = "add a disk or a node, or empty the trash: `vsctl df`";
     [
@@ -107,7 +111,9 @@ fn data(health: &Health) -> [Check; 3] {
 
 fn repair(health: &Health) -> Check {
     let state = health.moves.as_ref().map_or("unknown", |(repair, _)| &repair.state);
-    Check::new("repair", format!("repair is {state}")).fail_if(state == "paused", "vsctl repair resume")
+    Check::new("repair", format!("repair is {state}"))
+        .fail_if(state == "paused", "vsctl repair resume")
+        .warn_if(state == "unknown", NO_LEADER)
 }
 
 /// What a library needs that holds the only copy of a film.

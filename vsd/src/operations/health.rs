@@ -14,6 +14,8 @@ use crate::{
 
 /// Uploads of this time tell how fast the disks fill.
 const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
+/// A younger library counts its own age, but no less than this: its first import is not a daily rate.
+const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
 
 #[derive(Debug)]
 pub(crate) struct Health {
@@ -38,13 +40,15 @@ impl Health {
         let (state, catalog) = services.meta.catalog().await?;
         let view = state.view();
         let now = view.cluster_time().map_err(internal_error)?;
-        let recent = catalog.assets().filter(|(_, asset, _)| {
-            Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0)) < GROWTH_WINDOW
-        });
-        let grown_bytes: u64 = recent.map(|(_, asset, _)| asset.physical_bytes).sum();
+        let (mut window, mut grown_bytes) = (GROWTH_WINDOW_MIN, 0_u64);
+        for (_, asset, _) in catalog.assets() {
+            let age = Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0));
+            window = window.max(age.min(GROWTH_WINDOW));
+            grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
+        }
         let room_bytes = status.nodes.iter().filter_map(|node| node.disk_room_bytes).reduce(u64::saturating_add);
         let left_s = room_bytes
-            .and_then(|room| (u128::from(room) * u128::from(GROWTH_WINDOW.as_secs())).checked_div(grown_bytes.into()));
+            .and_then(|room| (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into()));
         Ok(Self {
             disk_left: left_s.map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
             backup_ms: view.notes().map_err(internal_error)?.backup_ms,
@@ -61,7 +65,12 @@ impl Health {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let states = [("up", NodeState::Up), ("suspect", NodeState::Suspect), ("down", NodeState::Down)];
+        let states = [
+            ("up", NodeState::Up),
+            ("suspect", NodeState::Suspect),
+            ("down", NodeState::Down),
+            ("unknown", NodeState::Unknown),
+        ];
         to.by(
             "state",
             "cluster_nodes",

@@ -177,7 +177,7 @@ async fn media(config: &Config) -> [Check; 3] {
 
 async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4] {
     let (tls, root) = (services.meta.tls(), &config.node.data_dir);
-    let ports = [Some(config.node.listen), config.gateway.http_listen.parse().ok()];
+    let ports = [Some(config.node.listen), config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure)];
     let is_exposed = tls.is_open() && ports.iter().flatten().any(|addr| !addr.ip().is_loopback());
     let who = match tls.is_open() {
         true if is_exposed => "anybody on the network can change the library",

@@ -248,8 +248,8 @@ impl Pass {
         }
         let is_probe = PROBES.contains(&self.route);
         if connection.needs_tls() {
-            let failure =
-                Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in").hint(LOGIN_HINT);
+            let failure = Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in")
+                .hint(format!("{LOGIN_HINT}; or name a context that has one: `--context NAME`"));
             return if is_probe { Ok(()) } else { Err(failure) };
         }
         let credential = match link {
@@ -365,6 +365,9 @@ impl PendingEntry<'_> {
                 Caller::Token(_) if self.context.link.is_some() => "a link".to_owned(),
                 Caller::Token(holder) => holder.account.name.clone(),
                 Caller::Node(node) => format!("node {node}"),
+                _ if ["/vs.v1.Access/Login", "POST /login"].contains(&&**route) => {
+                    subject.get().cloned().unwrap_or_default()
+                }
                 Caller::Nobody | Caller::Anybody => String::new(),
             },
             token: credential.map(|credential| credential.hash().short()).unwrap_or_default(),

@@ -105,7 +105,8 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         ));
     }
     let has_all = known.endpoints.filter(|all| addrs.iter().all(|addr| all.contains(addr)));
-    save_login(&name, &has_all.unwrap_or(addrs), &token)?;
+    Credentials::of_client(token.authority, Some(&token)).install();
+    save_login(&name, &with_members(&has_all.unwrap_or(addrs), app).await, &token)?;
     let info = identity.token.unwrap_or_default();
     app.print_message(&format!(
         "✓ logged in as {} ({}), in context {name}\n  in a browser: {}",
@@ -192,6 +193,15 @@ pub(super) fn context_for(
         .map_err(|why| Failure::new(ErrorCode::Invalid, why).hint("name it: `vsctl login --name home`"))?;
     let settings = config.contexts().get(&name).cloned().unwrap_or_default();
     Ok((name, settings))
+}
+
+/// These addresses, then those of the other voters, so that a log-in outlives one node.
+pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
+    let status = app.for_background(addrs).stale_status().await.ok();
+    let members = status.and_then(|status| status.cluster).map(|cluster| cluster.members).unwrap_or_default();
+    let is_needed = members.len() > 1;
+    let others = members.into_iter().filter(|member| is_needed && member.voter && !addrs.contains(&member.addr));
+    addrs.iter().cloned().chain(others.map(|member| member.addr)).collect()
 }
 
 pub(super) fn save_login(context: &str, addrs: &[String], token: &Token) -> Result<(), Failure> {

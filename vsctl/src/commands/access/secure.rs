@@ -13,7 +13,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::login::{context_for, identity, save_login, token_of};
+use super::login::{context_for, identity, save_login, token_of, with_members};
 use crate::{app::App, commands::config_file::ConfigFile};
 
 const AFTER_HELP: &str = "\
@@ -56,13 +56,13 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     app.confirm(&format!("{change}, for good?")).await?;
     // the token must have a place before it is the only way in
     file.save()?;
-    let secret = Secret(rand::random());
+    let (secret, endpoints) = (Secret(rand::random()), with_members(addrs, app).await);
     let secure = |client: Client, request| async move { client.access().secure(request).await };
     let answer =
         app.query("Secure", v1::SecureRequest { secret_sha256: secret.hash().0.to_vec(), prepare }, secure).await?;
     if before.token.is_none() {
         let token = token_of(&answer, secret)?;
-        save_login(&context, addrs, &token).map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
+        save_login(&context, &endpoints, &token).map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
         Credentials::of_client(token.authority, Some(&token)).install();
     }
     app.set_interrupt_message(Some("interrupted; the cluster goes on, and the same command waits for it".to_owned()));

@@ -39,7 +39,8 @@ enum ShareCommand {
     #[command(alias = "list", after_help = "Examples:\n  vsctl share ls\n  vsctl share ls --all -o wide")]
     Ls(LsArgs),
     /// End a link at once
-    #[command(aliases = ["rm", "delete", "remove"], after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke 3f2a9c01 --dry-run")]
+    #[command(aliases = ["rm", "delete", "remove"])]
+    #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke 3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
 }
 

@@ -21,7 +21,8 @@ pub(crate) enum TokenCommand {
     /// Print a new token
     #[command(
         alias = "add",
-        after_help = "Examples:\n  vsctl token create --user tv --expires never\n  vsctl token create --scope metrics --label prometheus > metrics.token"
+        after_help = "Examples:\n  vsctl token create --user tv --expires never\n  \
+                      vsctl token create --scope metrics --label prometheus > metrics.token"
     )]
     Create {
         /// Of this account [default: yours]
@@ -41,7 +42,8 @@ pub(crate) enum TokenCommand {
     #[command(alias = "list", after_help = "Examples:\n  vsctl token ls\n  vsctl token ls --all -o json")]
     Ls(LsArgs),
     /// End a token or a session at once
-    #[command(aliases = ["rm", "delete", "remove"], after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run")]
+    #[command(aliases = ["rm", "delete", "remove"])]
+    #[command(after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
 }
 

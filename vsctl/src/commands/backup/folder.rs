@@ -74,6 +74,7 @@ pub(super) struct TrackFile {
 pub(super) struct Backup {
     pub(super) root: PathBuf,
     pub(super) header: Header,
+    pub(super) has_header: bool,
     pub(super) records: BTreeMap<VideoId, Record>,
     /// Why records cannot be read.
     pub(super) unreadable: BTreeMap<VideoId, Failure>,
@@ -90,6 +91,7 @@ impl Backup {
         Self {
             root: root.to_owned(),
             header: Header { format: FORMAT, ..Header::default() },
+            has_header: false,
             records: BTreeMap::new(),
             unreadable: BTreeMap::new(),
         }
@@ -129,6 +131,9 @@ impl Backup {
                 Err(failure) => drop(backup.unreadable.insert(id, failure)),
             }
         }
+        backup.has_header = path.exists();
+        let mut files = backup.records.values().flat_map(|record| &record.files);
+        backup.header.as_files |= files.any(|file| !file.path.starts_with(OWN));
         Ok(backup)
     }
 

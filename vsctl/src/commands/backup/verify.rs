@@ -17,7 +17,8 @@ use crate::app::App;
 /// Check every file of a backup against its SHA-256
 #[derive(Args, Debug)]
 #[command(
-    after_help = "Examples:\n  vsctl backup verify /media/usb/films\n  vsctl backup verify /media/usb/films -o jsonl\n\nExits 8 when something is damaged or missing."
+    after_help = "Examples:\n  vsctl backup verify /media/usb/films\n  vsctl backup verify /media/usb/films -o jsonl\n\n\
+                  Exits 8 when something is damaged or missing."
 )]
 pub(crate) struct VerifyArgs {
     /// The folder of the backup
@@ -34,7 +35,10 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     }
     drop(task);
     backup.unreadable.iter().for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
-    let failures = report.print("read")?;
+    let mut failures = report.print("read")?;
+    if !backup.has_header {
+        failures.push(Failure::new(ErrorCode::Integrity, "backup.json, which has the settings, is missing"));
+    }
     if failures.is_empty() {
         return Ok(Exit::Ok);
     }

@@ -98,7 +98,7 @@ pub(crate) struct TransferArgs {
     /// Send at most this fast, as in 5MiB/s
     #[arg(long, value_name = "RATE", value_parser = parse_limit)]
     pub(crate) bwlimit: Option<u64>,
-    /// Wait until the upload has reached this state
+    /// The state to wait for
     #[arg(long, value_name = "UNTIL", value_enum, default_value_t = WaitUntil::Ready)]
     pub(crate) wait: WaitUntil,
 }

@@ -14,6 +14,7 @@ use vs_core::{
 use super::disk::{SimDisk, SimRng, put};
 use crate::storage::{
     chunk::ChunkKey,
+    cipher::{KeyRing, StorageKey},
     disk::EngineConfig,
     engine::Engine,
     format::{
@@ -157,6 +158,8 @@ fn superblocks() -> Vec<Vec<u8>> {
 fn config() -> EngineConfig {
     let mut config = EngineConfig::new(DIR, [1; 32]);
     config.reserve_bytes = 64 << 10;
+    // that of the golden file of version 2
+    config.keys = KeyRing::new(vec![StorageKey::new(&[1; 32])]).for_reading_only();
     config
 }
 
