@@ -17,6 +17,9 @@ use vs_tests::{
 /// After this long, a command that follows or serves something has accepted its arguments.
 const RUNS_ON: Duration = Duration::from_secs(2);
 
+/// Most of the time is spent waiting.
+const THREADS: usize = 3;
+
 #[derive(Clone, Copy)]
 enum End {
     Succeeds,
@@ -24,6 +27,8 @@ enum End {
     AsksForPassword,
     /// It still runs, or has succeeded. Other tests see it through.
     RunsOn,
+    /// The same, in a terminal.
+    Draws,
     /// The same, against `vsd dev`.
     RunsOnInDev,
     /// It is for a failure, which other tests make; here it ends with this exit code.
@@ -32,7 +37,7 @@ enum End {
 
 const UPLOAD: &str = "vsctl upload bunny.mp4";
 const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
-const SNAPSHOT: &str = "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot";
+const SNAPSHOT: &str = "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
 const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create films";
 const LIVE: &str = "export VSD_NODE_DATA_DIR=$DATA_DIR VSD_NODE_LISTEN=$N1";
 const AS_ANA: &str = "echo $PASSWORD | vsctl login $N1 --user ana --password-stdin --yes";
@@ -54,7 +59,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd snapshot save", STOPPED, End::Succeeds),
     ("vsd snapshot info FILE", "vsctl cluster snapshot --save file", End::Succeeds),
     ("vsd snapshot", SNAPSHOT, End::Succeeds),
-    ("vsd rejoin", STOPPED, End::Refused(6)),
+    ("vsd rejoin", STOPPED, End::Refused(3)),
     ("vsd recover", STOPPED, End::Refused(2)),
     ("vsd admin-token", LIVE, End::Succeeds),
     ("vsd healthcheck", LIVE, End::Succeeds),
@@ -68,24 +73,23 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl user add", "", End::AsksForPassword),
     ("vsctl user passwd", AS_ANA, End::AsksForPassword),
     ("vsctl logout", AS_ANA, End::Succeeds),
-    ("vsctl video viewers", "vsctl rename $ID diary", End::Succeeds),
+    ("vsctl download ID", "mkdir dir && cd dir", End::Succeeds),
+    ("vsctl ls --posters", "", End::Draws),
     ("vsctl token revoke", "ID=$(vsctl token create --columns id --no-headers -o csv)", End::Succeeds),
     ("vsctl share revoke", "ID=$(vsctl share $ID --columns id --no-headers -o csv)", End::Succeeds),
     ("vsctl node add", "", End::RunsOn),
-    ("vsctl node undrain", "", End::Succeeds),
-    ("vsctl node rm --lost", "", End::Refused(4)),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
     ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
-    ("vsctl top", "", End::RunsOn),
+    ("vsctl top", "", End::Draws),
     ("vsctl logs", "", End::RunsOn),
     ("vsctl events", "", End::RunsOn),
-    ("vsctl lab failover", "", End::RunsOnInDev),
-    ("vsctl lab chaos", "", End::RunsOnInDev),
-    ("vsctl lab", "", End::RunsOn),
+    ("vsctl lab", "mkdir dir && seq -f '%g 5' 0 60 > dir/steady.txt", End::RunsOnInDev),
     ("vsctl bench run", "", End::RunsOnInDev),
-    ("vsctl bench compare", "", End::Refused(4)),
-    ("vsplay --folder", "vsctl tag $ID 'folder=Show/Season 1'", End::RunsOn),
-    ("vsplay", "", End::RunsOn),
+    ("vsctl bench compare", "", End::Refused(1)),
+    ("vsplay --folder", "vsctl tag $ID 'folder=Show/Season 1'", End::Draws),
+    ("vsplay @last --player", "mkdir -p config/mpv && printf 'vo=null\\nao=null' > config/mpv/mpv.conf", End::Draws),
+    ("vsplay @last --audio", "vsctl upload bilingual.mkv", End::Draws),
+    ("vsplay", "", End::Draws),
 ];
 
 /// What the examples call things, and what they are here; in this order.
@@ -138,15 +142,19 @@ fn commands(page: &str) -> Vec<String> {
             commands.push(line.to_owned());
         }
     }
+    // these leave the cluster with fewer nodes, or with one that is down
+    commands.sort_by_key(|command| {
+        (command.contains("--join"), command.contains("node rm") || command.contains("node hide"))
+    });
     commands
 }
 
 /// A sentence may name a command that exists, and leave out what it needs.
 fn is_only_a_name(code: &str) -> bool {
-    let programs = [vsd::cli::command(), vsctl::cli::command()];
-    let Some(program) = programs.into_iter().find(|program| code.starts_with(&format!("{} ", program.get_name())))
-    else {
-        return false;
+    let program = match code.split_once(' ') {
+        Some(("vsd", _)) => vsd::cli::command(),
+        Some(("vsctl", _)) => vsctl::cli::command(),
+        _ => return false,
     };
     program.try_get_matches_from(code.split(' ')).is_err_and(|error| {
         use ErrorKind::{DisplayHelpOnMissingArgumentOrSubcommand, MissingRequiredArgument, MissingSubcommand};
@@ -178,6 +186,7 @@ impl Scene {
             fs::rename(numbered(Clip::Short, number, home), home.join(name)).expect("the clip is renamed");
         }
         fs::copy(repo::root().join("config/vsd.toml"), home.join("vsd.toml")).expect("the sample is copied");
+        fs::copy(Clip::Bilingual.path(), home.join("bilingual.mkv")).expect("the clip is copied");
         fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n").expect("it is written");
         let large =
             "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast -pix_fmt yuv420p large.mp4";
@@ -196,14 +205,20 @@ impl Scene {
             End::AsksForPassword => {
                 format!("while echo $PASSWORD; do sleep 1; done | script -qefc \"{}\" /dev/null", local(command))
             }
+            End::Draws => {
+                "rm -f keys; mkfifo keys; script -qefc \"stty cols 120 rows 40; $LINE\" /dev/null <> keys".to_owned()
+            }
             _ => local(command),
         };
-        let mut shell = tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch begun\n{line}"));
+        let mut shell = tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch ~/begun\n{line}"));
         let (port, dev) = (free_port(), matches!(end, End::RunsOnInDev).then(|| Dev::start(3)));
         shell.envs(dev.iter().map(|dev| ("VSCTL_ENDPOINT", dev.tools().endpoint())));
         shell.envs(["N1", "N2", "N3"].into_iter().zip(self.cluster.endpoints()));
         shell.envs([("ID", id.trim()), ("PASSWORD", PASSWORD), ("PORT", &port.to_string()), ("VSCTL_YES", "1")]);
-        shell.env("DATA_DIR", self.cluster.node(0).data_dir());
+        shell
+            .env("LINE", local(command))
+            .env("TERM", "xterm-256color")
+            .env("DATA_DIR", self.cluster.node(0).data_dir());
         shell.env("FIXTURE", repo::root().join("tests/fixtures/c7da650/one-node.tar.gz"));
         shell
             .env("VSD_NODE_DATA_DIR", tools.home().join("stopped"))
@@ -211,9 +226,8 @@ impl Scene {
         shell.env("VSD_NODE_LISTEN", format!("127.0.0.1:{port}")).env("TMPDIR", tools.home());
         let begun = tools.home().join("begun");
         let _ = fs::remove_file(&begun);
-        eprintln!("{command}");
         let mut running = program::start(shell.process_group(0), None);
-        if matches!(end, End::RunsOn | End::RunsOnInDev) {
+        if matches!(end, End::RunsOn | End::Draws | End::RunsOnInDev) {
             vs_tests::wait::wait_for("the command to begin", || (begun.exists() || !running.is_alive()).then_some(()));
             (0..20).take_while(|_| running.is_alive()).for_each(|_| thread::sleep(RUNS_ON / 20));
             if running.is_alive() {
@@ -230,15 +244,17 @@ impl Scene {
 
 #[test]
 fn every_command_of_the_guide_runs() {
-    let pages = repo::files().into_iter().filter(|name| name == "README.md" || name.starts_with("man/guide/"));
-    let (mut failures, mut count) = (Vec::new(), 0);
-    for page in pages.filter(|name| name.ends_with(".md")) {
-        let commands = commands(&repo::text(&page).expect("pages are text"));
-        let scene = Scene::new(&commands);
-        let failed = commands.iter().filter_map(|command| scene.run(command));
-        failures.extend(failed.inspect(|why| eprintln!("{page}: {why}")).map(|_| page.clone()));
-        count += commands.len();
-    }
-    assert!(failures.is_empty(), "commands fail in {failures:?}");
-    assert!(count > 150, "only {count} commands were found");
+    let names = repo::files().into_iter().filter(|name| name == "README.md" || name.starts_with("man/guide/"));
+    let pages: Vec<_> = names.filter_map(|name| Some((commands(&repo::text(&name)?), name))).collect();
+    assert!(pages.iter().map(|(commands, _)| commands.len()).sum::<usize>() > 150, "few commands were found");
+    let run = |(commands, name): &(Vec<String>, String)| -> Vec<_> {
+        let scene = Scene::new(commands);
+        commands.iter().filter_map(|command| scene.run(command)).map(|why| format!("{name}: {why}")).collect()
+    };
+    let failures: Vec<String> = thread::scope(|scope| {
+        let start = |pages| scope.spawn(move || <[_]>::iter(pages).flat_map(run).collect::<Vec<_>>());
+        let threads: Vec<_> = pages.chunks(pages.len().div_ceil(THREADS)).map(start).collect();
+        threads.into_iter().flat_map(|thread| thread.join().expect("the pages were run")).collect()
+    });
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -163,7 +163,9 @@ async fn contexts_persist_and_config_view_shows_origins() {
     let cluster = "5b7d8f3c-0000-4000-8000-000000000000";
     assert_eq!(
         contexts["items"],
-        json!([{ "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster }])
+        json!([{
+            "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster, "authority": null, "logged_in": false
+        }])
     );
     let mut viewed = vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
     viewed.env("VSCTL_STALE", "1");

@@ -6,13 +6,16 @@ use axum::{
     Router,
     body::Body,
     extract::State,
-    http::{Response, StatusCode, header::CONTENT_TYPE},
+    http::{
+        HeaderMap, HeaderValue, Response, StatusCode,
+        header::{CONTENT_TYPE, HOST, ORIGIN},
+    },
     response::IntoResponse,
     routing::get,
 };
 use futures::future::BoxFuture;
 use serde_json::json;
-use vs_core::error::Failure;
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_core::meta::table::Scope;
 
@@ -62,7 +65,11 @@ async fn metrics(State(probes): State<Probes>) -> Response<Body> {
         .into_response()
 }
 
-async fn health(State(probes): State<Probes>) -> Result<Response<Body>, Problem> {
+async fn health(State(probes): State<Probes>, headers: HeaderMap) -> Result<Response<Body>, Problem> {
+    if headers.contains_key(ORIGIN) || headers.get(HOST).is_some_and(HeaderValue::is_empty) {
+        let failure = Failure::new(ErrorCode::Denied, "this route is for monitoring, not for web sites");
+        return Err(failure.hint("vsctl doctor").into());
+    }
     let problems = (probes.problems)().await?;
     let status = if problems.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let rows: Vec<_> = problems
