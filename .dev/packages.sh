@@ -25,7 +25,8 @@ echo "== the packages install what they need"
 
 echo "== make install, and cargo install"
 make --no-print-directory install PREFIX="$root/opt/make" >/dev/null
-cargo install --quiet --locked --git "file://$PWD" --target-dir "$target" --root "$root/opt/cargo" vsctl vsplay
+# --debug only saves time
+cargo install --quiet --debug --locked --git "file://$PWD" --target-dir "$target" --root "$root/opt/cargo" vsctl vsplay
 
 "${nspawn[@]}" --boot --private-network </dev/null >"$root/boot.log" 2>&1 &
 machine=$!
@@ -37,7 +38,7 @@ echo "== the unit"
 inside bash -euo pipefail <<'END'
 trap 'echo "failed: $BASH_COMMAND"; journalctl -u vsd -n 30 --no-pager' ERR
 cd /srv
-systemd-analyze verify vsd.service
+systemd-analyze verify --man=no vsd.service
 ls /usr/share/man/man1/{vsd,vsctl,vsplay}.1.gz /usr/share/bash-completion/completions/{vsd,vsctl,vsplay} >/dev/null
 ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=2 -f lavfi -i sine=d=2 -pix_fmt yuv420p film.mp4
 

@@ -79,7 +79,9 @@ fn a_snapshot_that_finds_no_space_does_not_stop_the_node() {
     let tools = node.tools().clone();
     let Some(mount) = Mount::new(&node.data_dir().join("meta/state/snapshots"), "4k") else { return };
     let snapshot = program::start(tools.command("vsctl").args(["cluster", "snapshot", "--timeout", "2min"]), None);
-    wait_for("two attempts", || (node.log().matches("cannot write a snapshot").count() >= 2).then_some(()));
+    let is_repeated =
+        || node.log().contains("cannot write a snapshot") && node.metrics()["vsd_log_repeats_total"] >= 1.0;
+    wait_for("two attempts", || is_repeated().then_some(()));
     tools.configure(&[("trash.keep", "1d")]);
     mount.remount("size=10m");
     let _ = snapshot.wait().ok();
