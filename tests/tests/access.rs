@@ -508,7 +508,7 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
     );
     await_entry(
         library.admin(),
-        &[("action", "POST /login"), ("who", "eva"), ("from", "192.0.2.2"), ("outcome", "ok")],
+        &[("action", "POST /login"), ("user", "eva"), ("from", "192.0.2.2"), ("outcome", "ok")],
     );
 }
 
@@ -597,8 +597,14 @@ fn the_audit_log_has_changes_and_refusals_for_as_long_as_it_is_set() {
     await_entry(&admin, &[("user", "admin"), ("action", "Access/AddAccount"), ("subject", "ana, uploader, password")]);
     let (entries, session) = (admin.items(&["audit", "ls", "--user", "ana"]), ana.items(&["token", "ls"]).remove(0));
     let actions: Vec<_> = entries.iter().rev().map(|entry| &entry["action"]).collect();
-    assert_eq!(actions, ["Upload/Begin", "Upload/Finish", "Meta/EditVideo", "DELETE /videos/*", "Access/ListAudit"]);
-    assert!(entries.iter().all(|entry| entry["token"] == session["id"] && entry["from"] == "127.0.0.1"), "{entries:?}");
+    assert_eq!(
+        actions,
+        ["Access/Login", "Upload/Begin", "Upload/Finish", "Meta/EditVideo", "DELETE /videos/*", "Access/ListAudit"]
+    );
+    assert!(
+        entries[..5].iter().all(|entry| entry["token"] == session["id"] && entry["from"] == "127.0.0.1"),
+        "{entries:?}"
+    );
     assert!(entries[1..3].iter().all(|entry| entry["subject"].to_string().contains(&id)), "{entries:?}");
     admin.configure(&[("audit.keep", "1s")]);
     wait_for("old entries to go", || admin.items(&["audit", "ls", "--user", "ana"]).is_empty().then_some(()));
