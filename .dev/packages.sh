@@ -51,7 +51,8 @@ vsd init --config /etc/vsd.toml --user vsd
 systemctl daemon-reload
 systemctl enable --now vsd
 vsctl login 127.0.0.1:7400 </var/lib/vsd/admin.token
-vsctl upload film.mp4
+vsctl upload film.mp4 2>&1 | tee upload.log
+[ -z "$(grep '^!' upload.log)" ]
 vsctl doctor -o wide | grep 'encryption  *on'
 
 pid=$(systemctl show --value -p MainPID vsd)

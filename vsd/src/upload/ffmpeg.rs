@@ -39,7 +39,7 @@ pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
     let protocols = if input.starts_with("http:") { "file,pipe,http,tcp" } else { "file,pipe" };
     [
         "-v",
-        "error",
+        "level+error",
         "-protocol_whitelist",
         protocols,
         "-format_whitelist",
@@ -51,6 +51,8 @@ pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
     ]
 }
 
+/// What `level+error` puts before ffmpeg's own messages. Its libraries print others, as libgcrypt does in containers.
+const LEVEL_TAGS: [&str; 3] = ["[error] ", "[fatal] ", "[panic] "];
 /// Bytes of a child's messages that are kept.
 const STDERR_BYTES_MAX: usize = 8 << 10;
 /// How long a child may take to end after SIGTERM.
@@ -116,7 +118,7 @@ impl ChildProcess {
         Ok(Self { child, stdout, outputs, stderr_head: tokio::spawn(read_head(stderr)) })
     }
 
-    /// To be called once its output has ended: waits for the child to end, or stops it. Returns whether it left messages.
+    /// To be called once its output has ended: waits for the child to end, or stops it. Returns whether it logged errors.
     pub(crate) async fn finish(
         &mut self,
         program: &Path,
@@ -129,13 +131,19 @@ impl ChildProcess {
         };
         let status = ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
         let messages = timeout(END_GRACE, &mut self.stderr_head).await.ok().and_then(Result::ok).unwrap_or_default();
+        let errors = logged_errors(&messages);
         match status.code() {
-            Some(0) => Ok(!messages.is_empty()),
+            Some(0) if errors.is_empty() => Ok(false),
+            Some(0) => {
+                let why = summarize_stderr(&errors, source);
+                tracing::info!(program = %program.display(), why, "a file was read with errors");
+                Ok(true)
+            }
             Some(code) if NOT_STARTED.contains(&code) => {
                 Err(ProcessError::NotRunnable(program_missing(program, &ErrorKind::NotFound.into())))
             }
-            Some(code) if code != INTERRUPTED || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&messages)) => {
-                Err(ProcessError::Failed(summarize_stderr(&messages, source)))
+            Some(code) if code != INTERRUPTED || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&errors)) => {
+                Err(ProcessError::Failed(summarize_stderr(if errors.is_empty() { &messages } else { &errors }, source)))
             }
             _ => Err(ProcessError::Killed(format!("{} ended with {status}", program.display()))),
         }
@@ -245,6 +253,13 @@ impl ReadDeadline {
     }
 }
 
+/// The lines that have a level, without it.
+fn logged_errors(messages: &str) -> String {
+    let untagged =
+        |line: &str| LEVEL_TAGS.iter().find_map(|tag| line.split_once(tag)).map(|(a, b)| format!("{a}{b}\n"));
+    messages.lines().filter_map(untagged).collect()
+}
+
 /// The messages of ffmpeg or ffprobe as one line, without addresses, paths and repetitions.
 pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
     if messages.contains("Format not on whitelist") {
@@ -352,6 +367,21 @@ mod tests {
         assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
         child.stop().await;
         assert!(!Path::new(&format!("/proc/{pid}")).exists(), "no zombie is left");
+    }
+
+    #[tokio::test]
+    async fn only_errors_of_ffmpeg_count_against_a_file() {
+        let (media, noise) = (MediaConfig::default(), "echo 'Warning: using insecure memory!' >&2; exec ffmpeg \"$@\"");
+        let run = async |format: &str| {
+            let common = common_args("").map(|arg| if arg == FORMATS { "s16le" } else { arg }).join(" ");
+            let line = format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
+            let args: Vec<_> = ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
+            let mut child = ChildProcess::start(&media, Path::new("bash"), &args, 0, Stdio::null()).expect("started");
+            child.finish(Path::new("bash"), "/dev/zero", None).await
+        };
+        assert!(matches!(run("s16le").await, Ok(false)));
+        let failed = run("unknown").await;
+        assert!(matches!(&failed, Err(ProcessError::Failed(why)) if why.starts_with("Unknown input")), "{failed:?}");
     }
 
     #[tokio::test]
