@@ -14,6 +14,7 @@ pub mod faults;
 mod hash;
 pub mod history;
 pub mod http;
+pub mod line;
 pub mod linearizability;
 pub mod load;
 pub mod media;

@@ -8,7 +8,8 @@ use std::{
 
 use serde_json::{Value, json};
 use vs_tests::{
-    Node, Output, Tools,
+    Node, Tools,
+    line::{must, text, vsctl},
     media::{
         Clip,
         ffmpeg::{decode, ffmpeg},
@@ -22,16 +23,6 @@ use vs_tests::{
 
 const SUBTITLES: &str = "1\n00:00:00,200 --> 00:00:01,800\nBonsoir\n";
 
-/// Runs `vsctl` in the home folder, where the backups of these tests are.
-fn vsctl(tools: &Tools, line: &str) -> Output {
-    tools.vsctl(&line.split(' ').collect::<Vec<_>>())
-}
-
-#[track_caller]
-fn must(tools: &Tools, line: &str) {
-    let _ = vsctl(tools, line).ok();
-}
-
 /// Runs a backup command, and requires its exit code and that it tells of exactly these videos. Returns the bytes of all.
 #[track_caller]
 fn assert_run(tools: &Tools, line: &str, code: i32, expected: &[(&str, &str)]) -> u64 {
@@ -43,10 +34,6 @@ fn assert_run(tools: &Tools, line: &str, code: i32, expected: &[(&str, &str)]) -
     expected.sort_unstable();
     assert_eq!(told, expected, "{output}");
     rows.iter().filter_map(|row| row["bytes"].as_u64()).sum()
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_else(|| panic!("not text: {value}"))
 }
 
 fn store(node: &Node, number: u64, flags: &[&str]) -> Video {
@@ -182,12 +169,15 @@ fn only_what_is_new_is_copied_and_removed_videos_stay_until_pruned() {
     assert_run(tools, "create b", 0, &[(&kept.id, "unchanged"), (&gone.id, "removed"), (&twin.id, "removed")]);
     assert_eq!(node.metrics()["vsd_get_bytes_total"], read, "no chunk is read");
     assert_run(tools, "restore b", 0, &[(&kept.id, "present")]);
+    vsctl(tools, "backup restore b").ok().says(&["2 videos", "--removed"]);
     assert_run(tools, "restore b Gone", 0, &[(&gone.id, "restored")]);
     gone.assert_downloads(tools, &[]);
     vsctl(tools, "backup restore b Unknown").fails(5, "VS-E0501");
 
     must(tools, &format!("purge --yes {}", gone.id));
-    vsctl(tools, "backup create b --prune").fails(12, "VS-E1201");
+    let refused = vsctl(tools, "backup create b --prune");
+    assert!(!refused.to_string().contains("pruned"), "{refused}");
+    refused.fails(12, "VS-E1201");
     assert_run(tools, "verify b", 0, &[(&kept.id, "ok"), (&gone.id, "ok"), (&twin.id, "ok")]);
     assert_run(
         tools,
@@ -212,9 +202,17 @@ fn another_library_and_an_unmounted_disk_are_refused() {
     }
     vsctl(tools, "backup create b --as-files").fails(6, "VS-E0601");
     assert_eq!(contents(), before);
+    let header = fs::read(tools.home().join("b/v-stack/backup.json")).expect("the header is read");
     fs::remove_file(tools.home().join("b/v-stack/backup.json")).expect("the header is removed");
     vsctl(&tools.at(other.addr()), "backup create b").fails(6, "VS-E0601");
     assert_run(tools, "verify b", 8, &[(&video.id, "ok")]);
+
+    // also when every video of it has left its library
+    must(tools, &format!("purge --yes {}", video.id));
+    fs::write(tools.home().join("b/v-stack/backup.json"), header).expect("the header is written");
+    assert_run(tools, "create b", 0, &[(&video.id, "removed")]);
+    vsctl(&tools.at(other.addr()), "backup create b --prune --yes").fails(6, "VS-E0601");
+    assert!(file_of(tools, &video).exists());
 
     vsctl(tools, "backup create usb/films").fails(1, "VS-E0103").says(&["mount"]);
     vsctl(tools, "backup verify usb").fails(5, "VS-E0501");
@@ -293,6 +291,15 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     assert_eq!(sha256(&tools.home().join("b/Film.mkv")), sha256(&film.path));
     let french = fs::read_to_string(tools.home().join("b/Film.fra.vtt"));
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));
+
+    fs::write(tools.home().join("new.fr.srt"), SUBTITLES.replace("Bonsoir", "Salut")).expect("it is written");
+    ["track rm Film s2 --yes", "track add Film new.fr.srt", "backup create b"]
+        .iter()
+        .for_each(|line| must(tools, line));
+    let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
+    assert_eq!((with("Salut"), with("Bonsoir").len()), (vec![tools.home().join("b/Film.fra.vtt")], 1));
+    must(tools, "backup create b --prune --yes");
+    assert_eq!((with("Salut").len(), with("Bonsoir").len()), (1, 0));
 
     // the flag is remembered
     let titles = [(1, "Mine"), (2, "Holiday"), (3, "HOLIDAY"), (4, "../Outside")];

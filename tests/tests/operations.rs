@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use vs_tests::{
     Cluster, Node, Output, Tools, http,
+    line::{must, text, vsctl},
     media::{Clip, numbered},
     process::signal,
     program::{self, bare, code_of, run},
@@ -25,19 +26,6 @@ use vs_tests::{
 
 /// What the release before this one stored and served.
 const PREVIOUS: &str = "tests/fixtures/1c6f023";
-
-fn vsctl(tools: &Tools, line: &str) -> Output {
-    tools.vsctl(&line.split(' ').collect::<Vec<_>>())
-}
-
-#[track_caller]
-fn must(tools: &Tools, line: &str) {
-    let _ = vsctl(tools, line).ok();
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_else(|| panic!("not text: {value}"))
-}
 
 fn store(node: &Node, number: u64, title: &str) -> Video {
     Video::store(node.tools(), &numbered(Clip::Short, number, &node.work_dir()), &["--title", title])

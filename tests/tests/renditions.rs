@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use vs_tests::{
     Cluster, Node, Output, Tools, http,
+    line::{must, vsctl},
     media::ffmpeg::{assert_indexed, decode, ffmpeg, frame_times, streams},
     program::{bare, run, vsd},
     storage::{Video, await_chunk_count, await_healthy, data_chunks, jobs},
@@ -29,15 +30,6 @@ fn generate(node: &Node, name: &str, picture: &str, args: &str) -> PathBuf {
 
 fn film(node: &Node, seconds: u32) -> PathBuf {
     generate(node, &format!("{seconds}.mp4"), "854x480:r=2", &format!("-t {seconds} {H264} -g 4"))
-}
-
-fn vsctl(tools: &Tools, line: &str) -> Output {
-    tools.vsctl(&line.split(' ').collect::<Vec<_>>())
-}
-
-#[track_caller]
-fn must(tools: &Tools, line: &str) {
-    let _ = vsctl(tools, line).ok();
 }
 
 #[track_caller]

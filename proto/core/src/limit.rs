@@ -45,3 +45,5 @@ pub const PAGE_ITEMS_MAX: u32 = 1_000;
 pub const APPEND_BYTES_MAX: usize = 1 << 20;
 /// Default port of `vsd`.
 pub const DEFAULT_PORT: u16 = 7400;
+/// Metadata commands of this and later versions wait until the cluster has their version, so that there is a way back until then.
+pub const FIRST_HELD_VERSION: u32 = 8;

@@ -6,7 +6,10 @@ use vs_client::{
     connect::Client,
     json::values::{node_name, timestamp},
 };
-use vs_core::error::Exit;
+use vs_core::{
+    error::{Exit, Failure},
+    limit::FIRST_HELD_VERSION,
+};
 use vs_wire::v1;
 
 use crate::{
@@ -17,9 +20,6 @@ use crate::{
         style::Style,
     },
 };
-
-/// The first version that a cluster waits for: before it, versions rose at once.
-const FIRST_HELD_VERSION: u32 = 8;
 
 /// Follow an upgrade, or end the way back
 #[derive(Debug, Subcommand)]
@@ -54,10 +54,14 @@ fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
     sorted.into_iter().map(|(node, version)| (node_name(*node), (*version).into())).collect()
 }
 
+pub(super) async fn fetch_upgrade(app: &App) -> Result<v1::UpgradeStatus, Failure> {
+    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
+    app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await
+}
+
 pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Exit> {
     UPGRADE.check(&app.style)?;
-    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
-    let mut status = app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await?;
+    let mut status = fetch_upgrade(app).await?;
     if matches!(command, UpgradeCommand::Finish) && status.cluster_version < newest(&status) {
         let change = format!(
             "raise the cluster version to {}, so that no node can go back to the release before",

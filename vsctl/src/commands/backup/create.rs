@@ -84,7 +84,10 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     let _lock = (!app.dry_run).then(|| Backup::lock(&args.dir)).transpose()?;
     let mut backup = if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
     let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
-    let lacking = backup.records.values().filter(|record| !record.is_removed && !listed.contains(&record.id)).count();
+    // a restored library lacks the removed videos too, but has some others
+    let is_related = backup.ids().any(|id| listed.contains(&id));
+    let is_expected = |id: &VideoId| !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed);
+    let lacking = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
     if backup.header.cluster != cluster && lacking > 0 {
         let failure =
             Failure::new(ErrorCode::Conflict, format!("{} is the backup of another library", args.dir.display()));
@@ -144,6 +147,11 @@ impl Copier<'_> {
             TrackKind::Video | TrackKind::Audio => !has_original && Rendition::from_name(&track.name).is_none(),
             _ => true,
         };
+        let is_replaced = |old: &&TrackFile| manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256);
+        for old in known.iter().flat_map(|known| &known.files).filter(is_replaced).filter(|_| !self.app.dry_run) {
+            self.backup.free_name(old)?;
+            self.taken.remove(&lower_case(&old.path));
+        }
         for track in manifest.tracks.iter().filter(is_needed) {
             let number = track.name.strip_prefix('s').and_then(|number| number.parse().ok());
             let mut file = TrackFile {
@@ -273,23 +281,28 @@ impl Copier<'_> {
     async fn mark_removed(&mut self, listed: &BTreeSet<VideoId>, report: &mut Report<'_>) -> Result<(), Failure> {
         let Self { args, app, backup, .. } = self;
         let gone: Vec<_> = backup.records.values().filter(|record| !listed.contains(&record.id)).cloned().collect();
-        let ids: Vec<_> =
-            backup.records.keys().chain(backup.unreadable.keys()).copied().filter(|id| !listed.contains(id)).collect();
-        let prunes = args.prune && !ids.is_empty();
-        for record in gone.into_iter().filter(|record| prunes || !record.is_removed) {
-            report.add(record.id, &record.title, Ok((if prunes { "pruned" } else { "removed" }, 0)));
-            if !app.dry_run && !record.is_removed {
+        let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
+        let unused = if args.prune { backup.unused_files() } else { Vec::new() };
+        let prunes = args.prune && ids.len() + unused.len() > 0;
+        let titles: Vec<_> = gone
+            .iter()
+            .filter(|record| prunes || !record.is_removed)
+            .map(|record| (record.id, record.title.clone()))
+            .collect();
+        if !app.dry_run {
+            for record in gone.into_iter().filter(|record| !record.is_removed) {
                 backup.save(Record { is_removed: true, ..record })?;
             }
+            backup.save_header()?;
+            if prunes {
+                let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
+                app.confirm(&format!("delete {videos} and {files} from the backup, for good?")).await?;
+                backup.delete(&ids, unused)?;
+            }
         }
-        if app.dry_run {
-            return Ok(());
-        }
-        backup.save_header()?;
-        if prunes {
-            app.confirm(&format!("delete {} from the backup, for good?", counted(ids.len(), "video"))).await?;
-            backup.delete(&ids)?;
-        }
+        titles
+            .iter()
+            .for_each(|(id, title)| report.add(*id, title, Ok((if prunes { "pruned" } else { "removed" }, 0))));
         Ok(())
     }
 }

@@ -8,8 +8,9 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fs::{self, File, TryLockError},
+    fs::{self, DirBuilder, File, TryLockError},
     io::{self, ErrorKind, Write},
+    os::unix::fs::DirBuilderExt,
     path::{Component, Path, PathBuf},
 };
 
@@ -140,7 +141,9 @@ impl Backup {
     /// Keeps a second `create` out while the file is open.
     pub(super) fn lock(root: &Path) -> Result<File, Failure> {
         let own = root.join(OWN);
-        let file = fs::create_dir_all(own.join("videos"))
+        // it has private videos too
+        let file = fs::create_dir_all(root)
+            .and_then(|()| DirBuilder::new().recursive(true).mode(0o700).create(own.join("videos")))
             .and_then(|()| File::create(own.join("lock")))
             .map_err(|error| file_error(&own, "write", &error))?;
         match file.try_lock() {
@@ -162,8 +165,36 @@ impl Backup {
         has_content(&self.root.join(&file.path), file.bytes, sha256).await
     }
 
+    pub(super) fn ids(&self) -> impl Iterator<Item = VideoId> {
+        self.records.keys().chain(self.unreadable.keys()).copied()
+    }
+
+    /// Moves a file that is named by title among those named by hash, so that players find its successor.
+    pub(super) fn free_name(&self, file: &TrackFile) -> Result<(), Failure> {
+        let (from, Ok(hash)) = (self.root.join(&file.path), file.sha256.parse()) else { return Ok(()) };
+        let to = self.root.join(Self::path_by_hash(hash));
+        match fs::create_dir_all(to.parent().unwrap_or(&to)).and_then(|()| fs::rename(&from, &to)) {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(file_error(&from, "move", &error)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Files named by hash that no record has. None while a record cannot be read.
+    pub(super) fn unused_files(&self) -> Vec<PathBuf> {
+        let entries = |dir: PathBuf| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
+        let used = self.used_files();
+        let is_track =
+            |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().parse::<Hash>().is_ok());
+        let files = entries(self.root.join(OWN).join("files")).flat_map(entries);
+        files.filter(|path| self.unreadable.is_empty() && is_track(path) && !used.contains(path)).collect()
+    }
+
+    fn used_files(&self) -> BTreeSet<PathBuf> {
+        self.records.values().flat_map(|record| &record.files).map(|file| self.root.join(&file.path)).collect()
+    }
+
     pub(super) fn save_header(&mut self) -> Result<(), Failure> {
-        self.header.videos = self.records.keys().chain(self.unreadable.keys()).copied().collect();
+        self.header.videos = self.ids().collect();
         write_json(&self.root.join(OWN).join("backup.json"), &json!(self.header))
     }
 
@@ -178,17 +209,14 @@ impl Backup {
         Ok(())
     }
 
-    /// Deletes records, and then those of their files that no other video has.
-    pub(super) fn delete(&mut self, ids: &[VideoId]) -> Result<(), Failure> {
+    /// Deletes records, and then `unused` and those of their files that no other video has.
+    pub(super) fn delete(&mut self, ids: &[VideoId], unused: Vec<PathBuf>) -> Result<(), Failure> {
         let gone: Vec<_> = ids.iter().filter_map(|id| self.records.remove(id)).collect();
         self.unreadable.retain(|id, _| !ids.contains(id));
         self.save_header()?;
-        let kept: BTreeSet<_> = self.records.values().flat_map(|record| &record.files).map(|file| &file.path).collect();
-        let files = gone
-            .iter()
-            .flat_map(|record| &record.files)
-            .filter(|file| !kept.contains(&file.path))
-            .map(|file| self.root.join(&file.path));
+        let used = self.used_files();
+        let files = gone.iter().flat_map(|record| &record.files).map(|file| self.root.join(&file.path));
+        let files = files.filter(|path| !used.contains(path)).chain(unused);
         ids.iter().map(|id| self.record_path(*id)).chain(files).try_for_each(|path| match fs::remove_file(&path) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(file_error(&path, "remove", &error)),
             _ => Ok(()),

@@ -1,4 +1,4 @@
-//! `vsctl backup restore`: uploads what the library lacks or has damaged, under the same ids. It changes no sound video.
+//! `vsctl backup restore`: uploads what the library lacks or has damaged, under the same ids.
 
 use std::{
     fs,
@@ -14,7 +14,7 @@ use vs_core::{
     hash::Hash,
     limit::{ID_PREFIX_MIN, SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{ORIGINAL_TRACK, TrackKind},
-    text::{is_same_text, sanitize, shell_quote_path},
+    text::{counted, is_same_text, sanitize, shell_quote_path},
 };
 use vs_wire::v1;
 
@@ -29,6 +29,7 @@ use crate::{
         access::viewers::set_viewers,
         download::file::file_error,
         settings,
+        upgrade::fetch_upgrade,
         upload::{
             files::Input,
             find_cluster,
@@ -90,12 +91,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let mut records: Vec<_> = backup.records.values().filter(is_wanted).collect();
     records.sort_by_key(|record| record.created_at_ms);
     // earlier releases would give the videos new ids, and show the private ones
-    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
-    if app
-        .query("GetUpgrade", v1::GetUpgradeRequest {}, get)
-        .await
-        .is_err_and(|failure| failure.code == ErrorCode::NotSupported)
-    {
+    if fetch_upgrade(app).await.is_err_and(|failure| failure.code == ErrorCode::NotSupported) {
         return Err(Failure::new(ErrorCode::NotSupported, "this library runs a release without backups")
             .hint(format!(
                 "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
@@ -129,6 +125,16 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
             outcome => report.add(record.id, &record.title, outcome),
         }
     }
+    let removed = backup.records.values().filter(|record| record.is_removed).count();
+    if removed > 0 && !args.removed && args.videos.is_empty() {
+        app.print_message(&format!(
+            "! left out: {} that had left the library; add `--removed`",
+            counted(removed, "video")
+        ));
+    }
+    if !backup.has_header {
+        app.print_message("! backup.json is missing, so no setting is restored: `vsctl settings ls`");
+    }
     report.finish("uploaded")
 }
 
@@ -143,7 +149,10 @@ impl Restorer<'_> {
                 while self.find(record).await?.is_some_and(|video| video.status() == v1::VideoStatus::Processing) {
                     tokio::time::sleep(POLL_INTERVAL).await;
                 }
-                return self.complete(record).await.map(|()| ("present", 0));
+                return self
+                    .complete(record)
+                    .await
+                    .map(|has_added| (if has_added { "completed" } else { "present" }, 0));
             }
             Some(_) => return Ok(("present", 0)),
         };
@@ -243,8 +252,8 @@ impl Restorer<'_> {
             .map_or(Ok(()), Err)
     }
 
-    /// What an upload cannot say. Each step may be repeated.
-    async fn complete(&self, record: &Record) -> Result<(), Failure> {
+    /// What an upload cannot say. Each step may be repeated. Returns whether tracks were missing.
+    async fn complete(&self, record: &Record) -> Result<bool, Failure> {
         let (app, video) = (self.app, record.id.to_string());
         let tracks = app.load_manifest(&video).await?.tracks;
         let add = |client: Client, request| async move { client.meta().add_track(request).await };
@@ -252,16 +261,22 @@ impl Restorer<'_> {
         let is_missing = |sidecar: &v1::Sidecar| tracks.iter().all(|track| track.sha256 != Hash::of(&sidecar.data));
         // a subtitle of the file may have been replaced by another with its name
         let added = self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
-        for sidecar in added.into_iter().filter(is_missing) {
+        let missing: Vec<_> = added.into_iter().filter(is_missing).collect();
+        let lacks_renditions = record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name));
+        let has_added = lacks_renditions || !missing.is_empty();
+        for sidecar in missing {
             app.mutate("AddTrack", v1::AddTrackRequest { sidecar: Some(sidecar), ..request.clone() }, add).await?;
         }
-        if record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name)) {
+        if lacks_renditions {
             app.mutate("AddTrack", v1::AddTrackRequest { renditions: record.renditions.join(","), ..request }, add)
                 .await?;
         }
         let viewers: Vec<_> =
             record.viewers.iter().flatten().filter(|name| self.has_account(name, record)).cloned().collect();
-        if viewers.is_empty() { Ok(()) } else { set_viewers(video, Some(viewers), app).await.map(drop) }
+        if !viewers.is_empty() {
+            set_viewers(video, Some(viewers), app).await?;
+        }
+        Ok(has_added)
     }
 }
 

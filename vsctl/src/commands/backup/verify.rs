@@ -45,9 +45,7 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     let failure = failures
         .iter()
         .fold(Failure::new(ErrorCode::Integrity, "the backup is damaged"), |all, one| all.because(&one.what));
-    Err(failure
-        .hint(format!("copy those videos again: `vsctl backup create {} --verify`", shell_quote_path(&args.dir)))
-        .into())
+    Err(failure.hint(format!("write it again: `vsctl backup create {} --verify`", shell_quote_path(&args.dir))).into())
 }
 
 pub(super) async fn check_files(backup: &Backup, record: &Record) -> Outcome {

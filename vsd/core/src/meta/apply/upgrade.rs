@@ -1,6 +1,6 @@
 //! Raises the command version of the cluster, and keeps commands out of the log that a node cannot apply.
 
-use vs_core::limit::PAGE_ITEMS_MAX;
+use vs_core::limit::{FIRST_HELD_VERSION, PAGE_ITEMS_MAX};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
@@ -10,7 +10,7 @@ use crate::meta::{
         nodes::{self, NodeSpec},
         rejection::{Reason, Rejection},
         response::Response,
-        upgrade::{COMMAND_VERSION, FIRST_HELD_VERSION, Upgrade, UpgradeRecord},
+        upgrade::{COMMAND_VERSION, Upgrade, UpgradeRecord},
         videos,
     },
     view::View,

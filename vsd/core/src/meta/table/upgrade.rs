@@ -7,8 +7,6 @@ use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
 pub const COMMAND_VERSION: u32 = 8;
-/// Commands of this and later versions wait until the cluster has their version, so that there is a way back until then.
-pub const FIRST_HELD_VERSION: u32 = 8;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
