@@ -79,7 +79,9 @@ fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token(
     let mut containers: Vec<_> = (0..3).map(|at| container(root, &addrs, at)).collect();
     succeeds(&format!("vsctl login {} < 0/data/admin.token", addrs[0]));
     succeeds("vsctl node token --reusable --ttl never > new && mv new join-token");
+    assert_eq!(tools.shell("stat -c %a join-token").ok().out(), "600\n");
     await_storing(&["n1", "n2", "n3"]);
+    succeeds("(vsctl doctor -o wide || true) | grep 'voters  *3 voters'");
     succeeds(&format!(
         "vsctl login {} < 0/data/admin.token && vsctl upload {}",
         addrs.join(","),

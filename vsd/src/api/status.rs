@@ -20,7 +20,7 @@ use super::{
 use crate::{caller::this_request, meta::cluster_view::node_info, rpc::internal_error, upload::sessions::to_wall_ms};
 
 /// Replicas of a frequently watched video.
-const REPLICAS: usize = 3;
+pub(crate) const REPLICAS: usize = 3;
 /// How long the leader may take to report missing replicas.
 const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
 

@@ -57,6 +57,8 @@ pub(super) async fn run(health: &Health, services: &Services, fix: bool) -> Vec<
     let rebalance = Check::new("rebalance", format!("rebalance is {state}"))
         .warn_if(state == "paused", "vsctl rebalance resume")
         .warn_if(state == "unknown", NO_LEADER);
+    // without a leader nothing can be resumed
+    let fix = fix && health.moves.is_some();
     let mended = [repair(health).fix(fix, resume_repair).await, rebalance.fix(fix, resume_rebalance).await];
     availability(health).into_iter().chain(data(health)).chain(mended).chain(production(health)).collect()
 }
@@ -73,9 +75,12 @@ fn availability(health: &Health) -> [Check; 3] {
         Check::new("nodes", list_or(&silent, "no node is down"))
             .fail_if(health.nodes(NodeState::Down).next().is_some(), "start it, or give it up: `vsctl node rm NODE`")
             .warn_if(!silent.is_empty(), NO_LEADER),
-        Check::new("raft-lag", format!("the slowest member is {lag} entries behind"))
-            .warn_if(lag > LAG_MAX, "see which in `vsctl cluster status`, and look at its disk and its line")
-            .warn_if(leader.is_none(), NO_LEADER),
+        Check::new(
+            "raft-lag",
+            leader.map_or("not known".to_owned(), |_| format!("the slowest member is {lag} entries behind")),
+        )
+        .warn_if(lag > LAG_MAX, "see which in `vsctl cluster status`, and look at its disk and its line")
+        .warn_if(leader.is_none(), NO_LEADER),
     ]
 }
 

@@ -7,7 +7,7 @@ use vs_wire::v1;
 use vsd_core::meta::table::{JobRecord, JobState};
 
 use crate::{
-    api::services::Services,
+    api::{services::Services, status::REPLICAS},
     metrics::{Metrics, Value},
     rpc::internal_error,
 };
@@ -46,7 +46,8 @@ impl Health {
             window = window.max(age.min(GROWTH_WINDOW));
             grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
         }
-        let room_bytes = status.nodes.iter().filter_map(|node| node.disk_room_bytes).reduce(u64::saturating_add);
+        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && node.state != "down");
+        let room_bytes = usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
         let left_s = room_bytes
             .and_then(|room| (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into()));
         Ok(Self {
@@ -92,12 +93,7 @@ impl Health {
         let jobs = states.map(|(name, state)| (name, self.jobs.iter().filter(|job| job.state == state).count() as u64));
         to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
         let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
-        to.push(
-            "cluster_disk_left_seconds",
-            "Until the disks are full, at the rate of the last 30 days.",
-            Vec::new(),
-            left,
-        );
+        to.push("cluster_disk_left_seconds", "Until the disks are full, at the recent rate.", Vec::new(), left);
         to.total(
             "cluster_backup_timestamp_seconds",
             "When the last backup was completed; 0 if none was.",
@@ -114,5 +110,31 @@ impl Health {
                 .map(|(name, state)| (name, u64::from(state == "paused")));
             to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
         }
+    }
+}
+
+/// The room that replicas can fill, given that of each node. No node takes two replicas of a chunk.
+fn usable_room_bytes(mut rooms: Vec<u64>) -> Option<u64> {
+    rooms.sort_unstable();
+    let copies = rooms.len().min(REPLICAS);
+    // whatever the largest nodes take, the others have to hold the remaining replicas
+    let without = |largest: usize| {
+        let others = rooms[..rooms.len() - largest].iter().copied().fold(0, u64::saturating_add);
+        (others / (copies - largest) as u64).saturating_mul(copies as u64)
+    };
+    (0..copies).map(without).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_node_adds_only_the_room_that_the_others_can_match() {
+        let usable = [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
+        assert_eq!(
+            usable.map(|rooms| usable_room_bytes(rooms.to_vec())),
+            [None, Some(7), Some(300), Some(1_200), Some(450)]
+        );
     }
 }

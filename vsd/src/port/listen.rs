@@ -118,6 +118,8 @@ async fn serve_connection(
         }
         _ => (Box::new(stream), Transport::Plain),
     };
+    // the limit is for clients
+    let _counted = counted.filter(|_| !matches!(transport, Transport::Tls(Some(_))));
     let (connection, asked) =
         (Connection { peer, transport, is_web_port, was_open: tls.is_open() }, CancellationToken::new());
     let service = service_fn(|request: Request<Incoming>| {

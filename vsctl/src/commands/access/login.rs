@@ -105,14 +105,20 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         ));
     }
     let has_all = known.endpoints.filter(|all| addrs.iter().all(|addr| all.contains(addr)));
+    let (mut endpoints, info) = (has_all.unwrap_or(addrs), identity.token.unwrap_or_default());
     Credentials::of_client(token.authority, Some(&token)).install();
-    save_login(&name, &with_members(&has_all.unwrap_or(addrs), app).await, &token)?;
-    let info = identity.token.unwrap_or_default();
+    // others would get a refusal into the audit log
+    if info.scopes.iter().any(|scope| scope != "metrics") {
+        endpoints = with_members(&endpoints, app).await;
+    }
+    save_login(&name, &endpoints, &token)?;
+    // the plain port is for links, not for passwords
+    let node = || format!("https://{}", endpoints.first().map_or("", String::as_str));
+    let url = Some(identity.web_url).filter(|url| url.starts_with("https:")).unwrap_or_else(node);
+    let (account, scopes) = (&info.account, info.scopes.join(", "));
     app.print_message(&format!(
-        "✓ logged in as {} ({}), in context {name}\n  in a browser: {}",
-        info.account,
-        info.scopes.join(", "),
-        identity.web_url
+        "✓ logged in as {account} ({scopes}), in context {name}
+  in a browser: {url}"
     ));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
 }

@@ -1,6 +1,11 @@
 //! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here and shown once.
 
-use std::str::FromStr;
+use std::{
+    fs::{File, Permissions},
+    io,
+    os::{fd::AsFd, unix::fs::PermissionsExt},
+    str::FromStr,
+};
 
 use clap::{Args, Subcommand};
 use vs_client::{cli::flags::positive_duration, connect::Client};
@@ -137,12 +142,23 @@ pub(super) async fn create(
         .map_or("does not expire".to_owned(), |at_ms| format!("expires {}", human::when(&app.style, at_ms)));
     let what = format!("{} ({}) that {ends}", noun(&info), info.scopes.join(", "));
     app.print_change(&format!("make a {what}"), &format!("{} is a {what}; it is shown once\n  {}", info.id, usage));
+    if !app.dry_run && info.kind != "link" {
+        restrict_stdout();
+    }
     match app.style.is_for_people() || app.style.quiet {
         _ if app.dry_run => output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)),
         true => output::write(&(sanitize(&shown) + "\n")),
         false => output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown))),
     }
     .map(|()| Exit::Ok)
+}
+
+/// `> join.token` would make a file that every user can read. The token is shown also where this fails.
+fn restrict_stdout() {
+    let file = io::stdout().as_fd().try_clone_to_owned().map(File::from);
+    if let Some(file) = file.ok().filter(|file| file.metadata().is_ok_and(|metadata| metadata.is_file())) {
+        let _ = file.set_permissions(Permissions::from_mode(0o600));
+    }
 }
 
 fn noun(info: &v1::TokenInfo) -> &str {
