@@ -171,7 +171,7 @@ fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()
         call(REQUEST_TIMEOUT, admin.status(v1::StatusRequest::default())).await?;
         BenchResult::Ok(began.elapsed().as_secs_f64() * 1e3)
     })?;
-    report_own(lab, "the first status, which builds the catalog", "ms", &Samples::from_iter([status_ms]));
+    report_own(lab, "the first status", "ms", &Samples::from_iter([status_ms]));
     Ok(())
 }
 

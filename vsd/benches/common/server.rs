@@ -158,7 +158,7 @@ pub(crate) fn await_listening(addr: SocketAddr) -> BenchResult<()> {
 pub(crate) fn metric(addr: SocketAddr, name: &str) -> BenchResult<f64> {
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(START))?;
-    stream.write_all(b"GET /metrics HTTP/1.1\r\nhost: bench\r\nconnection: close\r\n\r\n")?;
+    stream.write_all(b"GET /metrics HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n")?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
     let value = answer.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
@@ -169,7 +169,7 @@ fn is_ready(addr: SocketAddr) -> bool {
     let ask = || -> std::io::Result<bool> {
         let mut stream = TcpStream::connect(addr)?;
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-        stream.write_all(b"GET /readyz HTTP/1.1\r\nhost: bench\r\nconnection: close\r\n\r\n")?;
+        stream.write_all(b"GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n")?;
         let mut answer = [0; 12];
         stream.read_exact(&mut answer)?;
         Ok(answer.ends_with(b"200"))

@@ -26,7 +26,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let plain = BenchCluster::start(lab, "plain", 1)?;
     let with_key = ["--set", &format!("storage.key_file={}", key.display())];
     for (name, nodes) in
-        [("TLS", secured(lab, "tls", 1)?), ("encrypted", BenchCluster::start_with(lab, "key", 1, &with_key)?)]
+        [("TLS", secured(lab, "tls", 1)?), ("encrypted", BenchCluster::start_with(lab, "encrypted", 1, &with_key)?)]
     {
         let (mb, rounds) = (fs::metadata(&video)?.len() as f64 / 1e6, lab.effort.rounds);
         let mut row = |what: &str, unit, (ours, peer)| {

@@ -96,7 +96,8 @@ fn compare(
 fn put(addr: SocketAddr, path: &str, body: &[u8]) -> BenchResult<()> {
     let mut stream = TcpStream::connect(addr)?;
     let length = body.len();
-    let head = format!("PUT {path} HTTP/1.1\r\nhost: bench\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n");
+    let head =
+        format!("PUT {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n");
     stream.write_all(head.as_bytes())?;
     stream.write_all(body)?;
     let mut answer = String::new();
