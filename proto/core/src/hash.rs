@@ -2,6 +2,7 @@
 
 use std::{fmt, str::FromStr};
 
+use ring::digest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -18,7 +19,9 @@ impl Hash {
     /// The hash of `bytes`.
     #[must_use]
     pub fn of(bytes: &[u8]) -> Self {
-        Self(Sha256::digest(bytes).into())
+        let mut hasher = Hasher::default();
+        hasher.update(bytes);
+        hasher.finish()
     }
 
     /// The first eight bytes, big-endian: the position on the hash ring and the order of lists.
@@ -37,17 +40,49 @@ impl Hash {
 }
 
 /// Hashes data that arrives in pieces.
-#[derive(Clone, Debug, Default)]
-pub struct Hasher(Sha256);
+#[derive(Clone)]
+pub struct Hasher(Backend);
+
+#[derive(Clone)]
+#[cfg_attr(not(target_arch = "x86_64"), allow(dead_code))]
+enum Backend {
+    Sha2(Sha256),
+    /// Its vector code is twice as fast on an x86-64 without SHA instructions.
+    Ring(digest::Context),
+}
+
+impl Default for Hasher {
+    fn default() -> Self {
+        #[cfg(target_arch = "x86_64")]
+        if !is_x86_feature_detected!("sha") {
+            return Self(Backend::Ring(digest::Context::new(&digest::SHA256)));
+        }
+        Self(Backend::Sha2(Sha256::new()))
+    }
+}
 
 impl Hasher {
     pub fn update(&mut self, bytes: &[u8]) {
-        self.0.update(bytes);
+        match &mut self.0 {
+            Backend::Sha2(state) => state.update(bytes),
+            Backend::Ring(state) => state.update(bytes),
+        }
     }
 
     #[must_use]
     pub fn finish(self) -> Hash {
-        Hash(self.0.finalize().into())
+        let mut hash = [0; 32];
+        match self.0 {
+            Backend::Sha2(state) => hash = state.finalize().into(),
+            Backend::Ring(state) => hash.copy_from_slice(state.finish().as_ref()),
+        }
+        Hash(hash)
+    }
+}
+
+impl fmt::Debug for Hasher {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Hasher").finish_non_exhaustive()
     }
 }
 
@@ -97,6 +132,15 @@ impl<'de> Deserialize<'de> for Hash {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn both_backends_give_the_known_answer_in_pieces() {
+        for backend in [Backend::Sha2(Sha256::new()), Backend::Ring(digest::Context::new(&digest::SHA256))] {
+            let mut hasher = Hasher(backend);
+            vec![b'a'; 1_000_000].chunks(4_099).for_each(|piece| hasher.update(piece));
+            assert_eq!(hasher.finish().to_string(), "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0");
+        }
+    }
 
     #[test]
     fn known_answer_and_text_form() {

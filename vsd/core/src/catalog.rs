@@ -47,6 +47,27 @@ pub struct VideoSummary {
     views: u64,
     /// Title, description, file name and tags, folded, each on a line.
     text: Box<str>,
+    trigrams: Trigrams,
+}
+
+/// A Bloom filter of the runs of three bytes in a text. A search reads few texts, which are scattered in memory.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Trigrams([u64; 4]);
+
+impl Trigrams {
+    fn of<'a>(texts: impl IntoIterator<Item = &'a String>) -> Self {
+        let mut filter = Self::default();
+        for run in texts.into_iter().flat_map(|text| text.as_bytes().windows(3)) {
+            // Fibonacci hashing to 8 bits
+            let bit = u32::from_le_bytes([run[0], run[1], run[2], 0]).wrapping_mul(0x9e37_79b1) >> 24;
+            filter.0[bit as usize / 64] |= 1 << (bit % 64);
+        }
+        filter
+    }
+
+    fn may_contain(&self, wanted: &Self) -> bool {
+        self.0.iter().zip(wanted.0).all(|(has, wanted)| has & wanted == wanted)
+    }
 }
 
 /// Its halves are updated in any order.
@@ -96,8 +117,10 @@ impl Catalog {
             catalog.set_upload(upload.id, Some(upload));
             Ok(())
         })?;
-        // inserted in order, its nodes were left half empty
+        // inserted one by one, their nodes were left half empty
         catalog.assets = catalog.assets.into_iter().collect();
+        catalog.ages = catalog.ages.into_iter().collect();
+        catalog.videos = catalog.videos.into_iter().collect();
         Ok(catalog)
     }
 
@@ -130,7 +153,10 @@ impl Catalog {
         let words: Vec<_> = words.iter().map(|word| fold(word)).collect();
         let start = after.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key()));
         let videos = self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
-        videos.filter(move |(_, video)| words.iter().all(|word| video.text.contains(word)))
+        let wanted = Trigrams::of(&words);
+        videos.filter(move |(_, video)| {
+            video.trigrams.may_contain(&wanted) && words.iter().all(|word| video.text.contains(word))
+        })
     }
 
     #[must_use]
@@ -178,8 +204,9 @@ impl Catalog {
         let mut text = format!("{}\n{}\n{}", record.title, record.description, record.file_name);
         text.extend(record.tags.iter().flat_map(|(key, value)| ["\n", key, "=", value]));
         self.ages.insert(id, record.position().key());
-        self.videos
-            .insert(record.position().key(), VideoSummary { asset, trashed_at, views, text: fold(&text).into() });
+        let text = fold(&text);
+        let summary = VideoSummary { asset, trashed_at, views, trigrams: Trigrams::of([&text]), text: text.into() };
+        self.videos.insert(record.position().key(), summary);
     }
 
     fn set_asset(

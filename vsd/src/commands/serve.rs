@@ -195,8 +195,8 @@ struct RunningNode {
     send_last_report: watch::Sender<bool>,
     /// Notified when the cluster knows of a fault in a directory that this node opened as sound.
     restart_needed: Arc<Notify>,
-    /// They follow the cluster to TLS and to its next version.
-    background: [AbortOnDropHandle<()>; 2],
+    /// They follow the cluster to TLS and to its next version, and build the catalog before somebody waits for it.
+    background: [AbortOnDropHandle<()>; 3],
 }
 
 impl RunningNode {
@@ -250,7 +250,9 @@ impl RunningNode {
             gate: Arc::downgrade(gate),
         };
         let routers = routers(&config, services, upgrade.clone(), counters, faults)?;
-        let background = [tokio::spawn(upgrade.run()), tokio::spawn(switch::keep_following(config, meta.clone()))];
+        let (following, meta_of_catalog) = (switch::keep_following(config, meta.clone()), meta.clone());
+        let build_catalog = async move { drop(meta_of_catalog.catalog().await) };
+        let background = [tokio::spawn(upgrade.run()), tokio::spawn(following), tokio::spawn(build_catalog)];
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
         let reporting =

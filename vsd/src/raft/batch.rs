@@ -12,6 +12,7 @@ use tokio::{
 use vsd_core::meta::{Command, CommandEntry, table::Response};
 
 use super::{
+    gather::gather,
     state::StateStore,
     types::{MetaError, Raft},
 };
@@ -20,16 +21,6 @@ use super::{
 const BATCH_BYTES_MAX: usize = 64 << 10;
 /// How long the next entry waits for a slow commit, or for one that never ends.
 const COMMIT_WAIT: Duration = Duration::from_millis(20);
-
-/// After a round for this many callers, the next one waits a moment for more: a round costs as much as ten calls.
-const BUSY_ROUND_CALLERS: usize = 8;
-const GATHER_TIME: Duration = Duration::from_millis(1);
-
-pub(super) async fn gather_if_busy(callers: usize) {
-    if callers >= BUSY_ROUND_CALLERS {
-        tokio::time::sleep(GATHER_TIME).await;
-    }
-}
 
 /// `None` if this node has lost the lead: the entry may be in the log, and another leader may commit it.
 pub(super) type Outcome = Result<Option<Response>, MetaError>;
@@ -67,7 +58,7 @@ pub(super) async fn write_batches(raft: Raft, state: StateStore, mut queue: mpsc
         }
         if let Some(commit) = last_commit.filter(|_| has_batches) {
             let _ = timeout(COMMIT_WAIT, commit).await;
-            gather_if_busy(callers).await;
+            gather(callers, || queue.len()).await;
         }
     }
 }

@@ -6,13 +6,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rocksdb::{BlockBasedOptions, DB, DBRecoveryMode, LogLevel, Options};
+use rocksdb::{BlockBasedOptions, Cache, DB, DBRecoveryMode, LogLevel, Options};
 use vs_core::error::{ErrorCode, Failure};
 
 use super::types::LogId;
 
 /// Memory for writes that are not in a file yet, for each of up to two buffers of a database.
 const WRITE_BUFFER_BYTES: usize = 8 << 20;
+/// Blocks that a database keeps. They are not compressed, so the page cache is nearly as good.
+const BLOCK_CACHE_BYTES: usize = 8 << 20;
 const MEMTABLE_BLOOM_RATIO: f64 = 0.02;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
@@ -64,6 +66,7 @@ pub(crate) fn options() -> Options {
     options.set_write_buffer_size(WRITE_BUFFER_BYTES);
     options.set_max_write_buffer_number(2);
     options.set_max_open_files(OPEN_FILES_MAX);
+    options.set_block_based_table_factory(&table_options());
     options.set_keep_log_file_num(2);
     options.set_log_level(LogLevel::Warn);
     // a crash may tear the last record; damage before it, or a missing file, is an error
@@ -73,13 +76,19 @@ pub(crate) fn options() -> Options {
     options
 }
 
+fn table_options() -> BlockBasedOptions {
+    let mut tables = BlockBasedOptions::default();
+    tables.set_block_cache(&Cache::new_lru_cache(BLOCK_CACHE_BYTES));
+    tables
+}
+
 /// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its write-ahead log. It
 /// opens as it was before the hole, and the Raft log has the rest.
 pub(crate) fn state_options() -> Options {
     let mut options = options();
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     // most lookups of settings and sessions find nothing
-    let mut tables = BlockBasedOptions::default();
+    let mut tables = table_options();
     tables.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
     options.set_block_based_table_factory(&tables);
     options.set_memtable_whole_key_filtering(true);

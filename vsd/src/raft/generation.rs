@@ -51,6 +51,9 @@ pub(crate) const CHECKPOINT: &str = "checkpoint";
 /// Entries applied in one batch: bounds the memory that a restart takes.
 pub(crate) const BATCH_ENTRIES: usize = 256;
 
+/// Longer values are read again within a batch.
+const REMEMBERED_BYTES_MAX: usize = 1 << 10;
+
 /// After this many changed keys the catalog is built anew.
 const CHANGED_KEYS_MAX: usize = 200_000;
 
@@ -163,7 +166,7 @@ impl Generation {
 
     /// Applies entries in order as one batch; returns the response to each.
     pub(crate) fn apply(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
-        let tables = DbTables(&self.db);
+        let tables = ReadOnce(DbTables(&self.db), Mutex::default());
         let mut txn = Txn::new(&tables);
         let mut answers = Vec::with_capacity(entries.len());
         let mut membership = None;
@@ -363,6 +366,27 @@ impl KvStore for DbTables<'_> {
 
     fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
         scan(|options| self.0.iterator_opt(IteratorMode::From(from, Direction::Forward), options), to, limit)
+    }
+}
+
+/// Remembers what it has read: every command of a batch asks for the cluster, the clock and the version.
+struct ReadOnce<'a>(DbTables<'a>, Mutex<BTreeMap<Vec<u8>, Option<Vec<u8>>>>);
+
+impl KvStore for ReadOnce<'_> {
+    fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
+        let mut known = self.1.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(value) = known.get(key) {
+            return Ok(value.clone());
+        }
+        let value = self.0.get(key)?;
+        if value.as_ref().is_none_or(|value| value.len() <= REMEMBERED_BYTES_MAX) {
+            known.insert(key.to_vec(), value.clone());
+        }
+        Ok(value)
+    }
+
+    fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
+        self.0.scan(from, to, limit)
     }
 }
 

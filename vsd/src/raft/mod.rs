@@ -3,6 +3,7 @@
 mod batch;
 pub(crate) mod database;
 pub(crate) mod elections;
+mod gather;
 pub(crate) mod generation;
 pub(crate) mod leadership;
 pub(crate) mod log;

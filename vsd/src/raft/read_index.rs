@@ -15,7 +15,7 @@ use vs_core::id::NodeId;
 use vs_wire::v1;
 
 use super::{
-    batch::gather_if_busy,
+    gather::gather,
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     propose::LEADERLESS_MAX,
@@ -72,7 +72,7 @@ impl ReadIndexWorker {
                 // a reader that has gone needs no answer
                 drop(reader.send(result.clone()));
             }
-            gather_if_busy(callers).await;
+            gather(callers, || asked.len()).await;
         }
     }
 
