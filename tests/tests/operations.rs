@@ -14,7 +14,7 @@ use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use vs_tests::{
-    Cluster, Node, Output, Tools, http,
+    Cluster, Node, Tools, http,
     line::{must, text, vsctl},
     media::{Clip, numbered},
     process::signal,

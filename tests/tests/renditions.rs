@@ -10,7 +10,7 @@ use std::{
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use vs_tests::{
-    Cluster, Node, Output, Tools, http,
+    Cluster, Node, Tools, http,
     line::{must, vsctl},
     media::ffmpeg::{assert_indexed, decode, ffmpeg, frame_times, streams},
     program::{bare, run, vsd},

@@ -381,7 +381,10 @@ mod tests {
         };
         assert!(matches!(run("s16le").await, Ok(false)));
         let failed = run("unknown").await;
-        assert!(matches!(&failed, Err(ProcessError::Failed(why)) if why.starts_with("Unknown input")), "{failed:?}");
+        assert!(
+            matches!(&failed, Err(ProcessError::Failed(why)) if why.contains("Unknown input") && !why.contains("insecure")),
+            "{failed:?}"
+        );
     }
 
     #[tokio::test]
