@@ -341,7 +341,10 @@ fn seal_recovered<D: Disk>(
         if let Some(record) = record.filter(|record| is_superseded(newest, &IndexEntry::new(number, record))) {
             // it counts, so that the tombstone that hides it is kept
             sequence_min = sequence_min.min(record.sequence);
-            entries.push(record);
+            // a footer cannot list a record that the end of the file cuts off, and that one cannot come back
+            if record.end() <= end {
+                entries.push(record);
+            }
             continue;
         }
         let bytes = range.end - range.start;
