@@ -293,9 +293,16 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));
 
     fs::write(tools.home().join("new.fr.srt"), SUBTITLES.replace("Bonsoir", "Salut")).expect("it is written");
-    ["track rm Film s2 --yes", "track add Film new.fr.srt", "backup create b"]
-        .iter()
-        .for_each(|line| must(tools, line));
+    must(tools, "track rm Film s2 --yes");
+    must(tools, "track add Film new.fr.srt");
+    // the successor cannot be written: the old one stays in its record, also with --prune
+    let hashes = tracks(tools, &film.id).into_iter().filter(|track| track["kind"] == "subtitle");
+    let parts: Vec<_> = hashes.map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12])).collect();
+    let _ = tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
+    assert_ne!(vsctl(tools, "backup create b --prune --yes").code, 0);
+    must(tools, "backup verify b");
+    let _ = tools.shell("rmdir b/*.part").ok();
+    must(tools, "backup create b");
     let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
     assert_eq!((with("Salut"), with("Bonsoir").len()), (vec![tools.home().join("b/Film.fra.vtt")], 1));
     must(tools, "backup create b --prune --yes");

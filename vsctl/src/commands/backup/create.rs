@@ -149,7 +149,7 @@ impl Copier<'_> {
         };
         let is_replaced = |old: &&TrackFile| manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256);
         for old in known.iter().flat_map(|known| &known.files).filter(is_replaced).filter(|_| !self.app.dry_run) {
-            self.backup.free_name(old)?;
+            self.backup.free_name(record.id, old).await?;
             self.taken.remove(&lower_case(&old.path));
         }
         for track in manifest.tracks.iter().filter(is_needed) {
@@ -284,14 +284,9 @@ impl Copier<'_> {
         let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
         let unused = if args.prune { backup.unused_files() } else { Vec::new() };
         let prunes = args.prune && ids.len() + unused.len() > 0;
-        let titles: Vec<_> = gone
-            .iter()
-            .filter(|record| prunes || !record.is_removed)
-            .map(|record| (record.id, record.title.clone()))
-            .collect();
         if !app.dry_run {
-            for record in gone.into_iter().filter(|record| !record.is_removed) {
-                backup.save(Record { is_removed: true, ..record })?;
+            for record in gone.iter().filter(|record| !record.is_removed) {
+                backup.save(Record { is_removed: true, ..record.clone() })?;
             }
             backup.save_header()?;
             if prunes {
@@ -300,9 +295,9 @@ impl Copier<'_> {
                 backup.delete(&ids, unused)?;
             }
         }
-        titles
-            .iter()
-            .for_each(|(id, title)| report.add(*id, title, Ok((if prunes { "pruned" } else { "removed" }, 0))));
+        for record in gone.iter().filter(|record| prunes || !record.is_removed) {
+            report.add(record.id, &record.title, Ok((if prunes { "pruned" } else { "removed" }, 0)));
+        }
         Ok(())
     }
 }

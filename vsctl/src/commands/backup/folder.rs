@@ -169,14 +169,26 @@ impl Backup {
         self.records.keys().chain(self.unreadable.keys()).copied()
     }
 
-    /// Moves a file that is named by title among those named by hash, so that players find its successor.
-    pub(super) fn free_name(&self, file: &TrackFile) -> Result<(), Failure> {
-        let (from, Ok(hash)) = (self.root.join(&file.path), file.sha256.parse()) else { return Ok(()) };
-        let to = self.root.join(Self::path_by_hash(hash));
-        match fs::create_dir_all(to.parent().unwrap_or(&to)).and_then(|()| fs::rename(&from, &to)) {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(file_error(&from, "move", &error)),
-            _ => Ok(()),
+    /// Moves a file that is named by title among those named by hash, so that players find its successor. The record
+    /// names a complete file at every moment.
+    pub(super) async fn free_name(&mut self, id: VideoId, file: &TrackFile) -> Result<(), Failure> {
+        let (Some(mut record), Ok(hash)) = (self.records.get(&id).cloned(), file.sha256.parse()) else { return Ok(()) };
+        let moved = TrackFile { path: Self::path_by_hash(hash), ..file.clone() };
+        let (from, to) = (self.root.join(&file.path), self.root.join(&moved.path));
+        if from == to || !from.exists() {
+            return Ok(());
         }
+        if !self.is_intact(&moved).await {
+            // USB disks have no hard links
+            fs::create_dir_all(to.parent().unwrap_or(&to))
+                .and_then(|()| fs::copy(&from, &to))
+                .and_then(|_| File::open(&to)?.sync_all())
+                .map_err(|error| file_error(&to, "write", &error))?;
+            self.sync_names(&moved.path)?;
+        }
+        record.files.iter_mut().filter(|old| old.path == file.path).for_each(|old| old.path.clone_from(&moved.path));
+        self.save(record)?;
+        fs::remove_file(&from).map_err(|error| file_error(&from, "remove", &error))
     }
 
     /// Files named by hash that no record has. None while a record cannot be read.

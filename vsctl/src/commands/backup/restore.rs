@@ -258,7 +258,8 @@ impl Restorer<'_> {
         let tracks = app.load_manifest(&video).await?.tracks;
         let add = |client: Client, request| async move { client.meta().add_track(request).await };
         let request = v1::AddTrackRequest { video: video.clone(), ..Default::default() };
-        let is_missing = |sidecar: &v1::Sidecar| tracks.iter().all(|track| track.sha256 != Hash::of(&sidecar.data));
+        let hashes: Vec<_> = tracks.iter().map(|track| track.sha256).collect();
+        let is_missing = |sidecar: &v1::Sidecar| !hashes.contains(&Hash::of(&sidecar.data));
         // a subtitle of the file may have been replaced by another with its name
         let added = self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
         let missing: Vec<_> = added.into_iter().filter(is_missing).collect();
