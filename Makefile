@@ -26,6 +26,8 @@ SHELL := /bin/bash
 # RocksDB is compiled once for this user (.dev/rocksdb.sh) and shared by every target; without it cargo compiles it as usual.
 CARGO = . .dev/env.sh && cargo
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
+SIM_TESTS = test --package vs-sim --profile sim --features mutants --quiet
+CLIPPY = clippy --workspace --all-targets -- -D warnings
 
 help:
 	@sed -n '/^# *make/s/^# *//p' Makefile
@@ -64,12 +66,12 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
 
-# the simulator's tests run optimised, in the build that `cargo sim` uses
+# The simulator's tests run optimised, in the build that `cargo sim` uses. That and clippy compile while other tests wait.
 test: need-players
 	@$(CARGO) build --workspace --exclude vs-sim --bins --tests
-	@$(CARGO) test --workspace --exclude vs-sim --quiet --no-fail-fast
-	@$(BROWSER_TESTS)
-	@$(CARGO) test --package vs-sim --profile sim --features mutants --quiet
+	@. .dev/env.sh; { chrt --idle 0 cargo $(SIM_TESTS) --no-run; chrt --idle 0 cargo $(CLIPPY); } >/dev/null 2>&1 & \
+	  cargo test --workspace --exclude vs-sim --quiet --no-fail-fast && $(BROWSER_TESTS) && wait
+	@$(CARGO) $(SIM_TESTS)
 	@$(CARGO) sim --mutant common --seeds 0..200
 	@$(MAKE) --no-print-directory lint
 
@@ -78,7 +80,7 @@ browsers: need-players build
 
 lint: need
 	@$(CARGO) fmt --all --check
-	@$(CARGO) clippy --workspace --all-targets -- -D warnings
+	@$(CARGO) $(CLIPPY)
 
 fix: need
 	@$(CARGO) fmt --all
