@@ -774,7 +774,7 @@ json\t'An object a second'
 none\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack; it is remembered'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read the files that are there, and replace damaged ones'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete videos that have left the library; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete removed videos and replaced files; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'

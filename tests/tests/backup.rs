@@ -288,6 +288,8 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let film = store_with_sidecars(&node, &["--title", "Film"]);
     let _ = tools.shell("mkdir b && echo mine > b/Mine.mp4").ok();
     assert_run(tools, "create b --as-files", 0, &[(&film.id, "added")]);
+    must(tools, "backup create new --as-files");
+    assert_eq!(tools.shell("stat -c %a new").ok().out(), "700\n");
     assert_eq!(sha256(&tools.home().join("b/Film.mkv")), sha256(&film.path));
     let french = fs::read_to_string(tools.home().join("b/Film.fra.vtt"));
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));

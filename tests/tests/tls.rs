@@ -85,6 +85,7 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     assert!(!log.contains(token.trim()), "{log}");
     let line = log.lines().find_map(|line| line.split_once("log in with: ")).expect("the log tells how").1;
     tools.shell(line).ok().says(&["logged in as admin"]);
+    let _ = tools.shell(&format!("vsctl context add home {} --use", tools.endpoint())).ok();
     let file = numbered(Clip::Short, 1, &node.work_dir());
     let _ = tools.shell(&format!("vsctl upload {} && vsplay @last --headless --no-clock", file.display())).ok();
     handshake(tools.endpoint(), &text(&node.data_dir().join("authority.pem"))).expect("others can trust the authority");
@@ -97,6 +98,19 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     assert_requires_tls(tools.endpoint());
     assert_eq!(tools.shell("vsctl token ls -o jsonl").ok().json_lines().len(), 1);
     assert!(!node.data_dir().join("admin.token").exists());
+}
+
+#[test]
+fn one_address_cannot_take_all_connections() {
+    const LIMIT: usize = 8;
+    let library = Library::start(&[&format!("limits.address_connections={LIMIT}")]);
+    let addr = library.node.addr();
+    let answers = || http::get(addr, "/readyz").is_some();
+    assert!(answers());
+    let silent: Vec<_> = (0..LIMIT).map(|_| TcpStream::connect(addr).expect("the kernel accepts it")).collect();
+    assert!(!answers());
+    drop(silent);
+    wait_for("a free connection", || answers().then_some(()));
 }
 
 /// Starts a node that must not get into the cluster at this address.

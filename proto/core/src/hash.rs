@@ -6,8 +6,6 @@ use ring::digest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::id::InvalidId;
-
 /// A SHA-256, shown as 64 lower-case hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Hash(pub [u8; 32]);
@@ -98,20 +96,24 @@ impl fmt::Debug for Hash {
     }
 }
 
-impl FromStr for Hash {
-    type Err = InvalidId;
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("not a SHA-256 of 64 hexadecimal digits")]
+pub struct InvalidHash;
 
-    fn from_str(s: &str) -> Result<Self, InvalidId> {
+impl FromStr for Hash {
+    type Err = InvalidHash;
+
+    fn from_str(s: &str) -> Result<Self, InvalidHash> {
         if s.len() != 64 || !s.is_ascii() {
-            return Err(InvalidId);
+            return Err(InvalidHash);
         }
         let mut out = [0; 32];
         for (byte, digits) in out.iter_mut().zip(s.as_bytes().chunks_exact(2)) {
-            let digits = str::from_utf8(digits).map_err(|_| InvalidId)?;
+            let digits = str::from_utf8(digits).map_err(|_| InvalidHash)?;
             if digits.starts_with('+') {
-                return Err(InvalidId);
+                return Err(InvalidHash);
             }
-            *byte = u8::from_str_radix(digits, 16).map_err(|_| InvalidId)?;
+            *byte = u8::from_str_radix(digits, 16).map_err(|_| InvalidHash)?;
         }
         Ok(Self(out))
     }
@@ -150,7 +152,7 @@ mod tests {
         assert_eq!(text.parse(), Ok(hash));
         assert_eq!(hash.leading_u64(), 0xba78_16bf_8f01_cfea);
         for bad in ["", &text[1..], &text.replace('b', "g"), &"+a".repeat(32), &"é".repeat(32)] {
-            assert_eq!(bad.parse::<Hash>(), Err(InvalidId), "{bad}");
+            assert_eq!(bad.parse::<Hash>(), Err(InvalidHash), "{bad}");
         }
     }
 }

@@ -171,21 +171,34 @@ fn ls(app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
+const LOGIN_KEYS: [&str; 3] = ["cluster", "authority", "token"];
+
 fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     check_context_name(&args.name).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
     let mut file = ConfigFile::open()?;
     let is_first = file.config()?.contexts().is_empty();
     let before =
         file.config()?.contexts().get(&args.name).and_then(|context| context.endpoints.clone()).unwrap_or_default();
+    let shares_addr =
+        |addrs: &[String]| args.endpoints.split(',').any(|addr| addrs.iter().any(|known| known == addr.trim()));
     // with other nodes altogether, another cluster may be meant
-    if !args.endpoints.split(',').any(|addr| before.iter().any(|known| known == addr.trim())) {
+    if !shares_addr(&before) {
         if let Some(cluster) = file.config()?.contexts().get(&args.name).and_then(|context| context.cluster) {
             app.print_message(&format!(
                 "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows which one answers",
                 cluster.short()
             ));
         }
-        ["cluster", "authority", "token"].iter().try_for_each(|key| file.unset(Some(&args.name), key))?;
+        LOGIN_KEYS.iter().try_for_each(|key| file.unset(Some(&args.name), key))?;
+    }
+    // a new name for nodes that one is logged in to
+    let config = file.config()?;
+    let mut known = config.contexts().values().filter(|other| other.endpoints.as_deref().is_some_and(shares_addr));
+    if let Some((token, authority)) =
+        known.find_map(|other| other.token.zip(other.authority)).filter(|_| before.is_empty())
+    {
+        let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
+        LOGIN_KEYS.iter().zip(values).try_for_each(|(key, value)| file.set(Some(&args.name), key, &value))?;
     }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
     if args.make_current || is_first {

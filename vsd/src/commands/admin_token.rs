@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use vs_client::connect::{Client, channel::call};
+use vs_client::{
+    cli::secret_output::restrict_stdout,
+    connect::{Client, channel::call},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     token::{Secret, Token},
@@ -33,5 +36,6 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
         client.access().secure(v1::SecureRequest { secret_sha256: token.secret.hash().0.to_vec(), prepare: true }),
     )
     .await?;
+    restrict_stdout();
     print(&(token.reveal() + "\n"))
 }

@@ -116,10 +116,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     let node = || format!("https://{}", endpoints.first().map_or("", String::as_str));
     let url = Some(identity.web_url).filter(|url| url.starts_with("https:")).unwrap_or_else(node);
     let (account, scopes) = (&info.account, info.scopes.join(", "));
-    app.print_message(&format!(
-        "✓ logged in as {account} ({scopes}), in context {name}
-  in a browser: {url}"
-    ));
+    app.print_message(&format!("✓ logged in as {account} ({scopes}), in context {name}\n  in a browser: {url}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
 }
 

@@ -1,14 +1,12 @@
 //! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here and shown once.
 
-use std::{
-    fs::{File, Permissions},
-    io,
-    os::{fd::AsFd, unix::fs::PermissionsExt},
-    str::FromStr,
-};
+use std::str::FromStr;
 
 use clap::{Args, Subcommand};
-use vs_client::{cli::flags::positive_duration, connect::Client};
+use vs_client::{
+    cli::{flags::positive_duration, secret_output::restrict_stdout},
+    connect::Client,
+};
 use vs_core::{error::Exit, text::sanitize, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
 
@@ -151,14 +149,6 @@ pub(super) async fn create(
         false => output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown))),
     }
     .map(|()| Exit::Ok)
-}
-
-/// `> join.token` would make a file that every user can read. The token is shown also where this fails.
-fn restrict_stdout() {
-    let file = io::stdout().as_fd().try_clone_to_owned().map(File::from);
-    if let Some(file) = file.ok().filter(|file| file.metadata().is_ok_and(|metadata| metadata.is_file())) {
-        let _ = file.set_permissions(Permissions::from_mode(0o600));
-    }
 }
 
 fn noun(info: &v1::TokenInfo) -> &str {

@@ -58,7 +58,7 @@ pub(crate) struct CreateArgs {
     /// Read the files that are there, and replace damaged ones
     #[arg(long)]
     verify: bool,
-    /// Delete videos that have left the library; asks first
+    /// Delete removed videos and replaced files; asks first
     #[arg(long)]
     prune: bool,
 }
@@ -282,18 +282,23 @@ impl Copier<'_> {
         let Self { args, app, backup, .. } = self;
         let gone: Vec<_> = backup.records.values().filter(|record| !listed.contains(&record.id)).cloned().collect();
         let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
-        let unused = if args.prune { backup.unused_files() } else { Vec::new() };
+        // the files of a video whose copy failed are in no record yet
+        let unused = if args.prune && !report.has_failures() { backup.unused_files() } else { Vec::new() };
         let prunes = args.prune && ids.len() + unused.len() > 0;
+        let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
+        let has_unused = !unused.is_empty();
         if !app.dry_run {
             for record in gone.iter().filter(|record| !record.is_removed) {
                 backup.save(Record { is_removed: true, ..record.clone() })?;
             }
             backup.save_header()?;
             if prunes {
-                let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
                 app.confirm(&format!("delete {videos} and {files} from the backup, for good?")).await?;
                 backup.delete(&ids, unused)?;
             }
+        }
+        if has_unused {
+            app.print_change(&format!("delete {files}"), &format!("deleted {files}"));
         }
         for record in gone.iter().filter(|record| prunes || !record.is_removed) {
             report.add(record.id, &record.title, Ok((if prunes { "pruned" } else { "removed" }, 0)));

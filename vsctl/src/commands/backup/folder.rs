@@ -142,8 +142,10 @@ impl Backup {
     pub(super) fn lock(root: &Path) -> Result<File, Failure> {
         let own = root.join(OWN);
         // it has private videos too
-        let file = fs::create_dir_all(root)
-            .and_then(|()| DirBuilder::new().recursive(true).mode(0o700).create(own.join("videos")))
+        let file = DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(own.join("videos"))
             .and_then(|()| File::create(own.join("lock")))
             .map_err(|error| file_error(&own, "write", &error))?;
         match file.try_lock() {

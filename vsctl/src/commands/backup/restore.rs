@@ -158,7 +158,13 @@ impl Restorer<'_> {
         };
         let (_, bytes) = check_files(self.backup, record).await?;
         if !self.app.dry_run {
-            self.upload(record, is_new).await?;
+            if let Err(failure) = self.upload(record, is_new).await {
+                if !is_new || !self.has_unplayable_original(record).await {
+                    return Err(failure);
+                }
+                self.app
+                    .print_message(&sanitize(&format!("! {}: its file is back, but {}", record.title, failure.what)));
+            }
             if is_new {
                 self.complete(record).await?;
             }
@@ -176,6 +182,15 @@ impl Restorer<'_> {
             Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
             found => Ok(found?.video),
         }
+    }
+
+    /// The library keeps also a file that ffmpeg cannot read.
+    async fn has_unplayable_original(&self, record: &Record) -> bool {
+        self.app.load_manifest(&record.id.to_string()).await.is_ok_and(|manifest| {
+            let stored = manifest.track(ORIGINAL_TRACK).map(|track| track.sha256.to_string());
+            let is_all = matches!(&record.files[..], [file] if Some(&file.sha256) == stored.as_ref());
+            is_all && manifest.video.status() == v1::VideoStatus::Failed
+        })
     }
 
     fn has_account(&self, name: &String, record: &Record) -> bool {

@@ -55,7 +55,7 @@ impl FromStr for ChunkCursor {
 
     fn from_str(text: &str) -> Result<Self, InvalidId> {
         let (hash, asset) = text.split_once('.').ok_or(InvalidId)?;
-        Ok(Self(ChunkKey { hash: hash.parse::<Hash>()?, asset: asset.parse::<AssetId>()? }))
+        Ok(Self(ChunkKey { hash: hash.parse::<Hash>().map_err(|_| InvalidId)?, asset: asset.parse::<AssetId>()? }))
     }
 }
 
