@@ -198,7 +198,7 @@ impl Client {
         let Some(node) = self.some_node(number) else { return };
         let staying = {
             let state = self.world.log.truth().snapshot();
-            let nodes = state.view().nodes(None, vs_core::limit::PAGE_ITEMS_MAX).unwrap_or_default();
+            let nodes = state.view().all_nodes().unwrap_or_default();
             nodes
                 .iter()
                 .filter(|record| !record.removed && record.desired_state == DesiredState::In && record.id != node)

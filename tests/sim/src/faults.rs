@@ -420,7 +420,7 @@ impl World {
     /// Whether the cluster has recorded a fault of this disk.
     fn is_faulty(&self, drive: &Drive) -> bool {
         let state = self.log.truth().snapshot();
-        let dirs = state.view().dirs(None, vs_core::limit::PAGE_ITEMS_MAX).unwrap_or_default();
+        let dirs = state.view().all_dirs().unwrap_or_default();
         dirs.iter().any(|dir| dir.key == drive.key && dir.uncleared_fault().is_some())
     }
 

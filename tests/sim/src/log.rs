@@ -27,7 +27,7 @@ use crate::{
     kernel::{ProcessId, lock},
     message::NotProposed,
     random::Stream,
-    replica::Replica,
+    replica::{Change, Replica},
     world::World,
 };
 
@@ -51,8 +51,8 @@ struct Pending {
 
 struct State {
     entries: Vec<Arc<CommandEntry>>,
-    /// The state's digest after each entry.
-    digests: Vec<u64>,
+    /// Of each entry.
+    changes: Vec<Arc<Change>>,
     truth: Replica,
     voters: BTreeSet<NodeId>,
     term: u64,
@@ -76,10 +76,10 @@ impl std::fmt::Debug for Log {
 
 impl Log {
     /// A log that starts with these entries.
-    pub(crate) fn new(truth: Replica, entries: Vec<Arc<CommandEntry>>, digests: Vec<u64>, rng: Stream) -> Self {
+    pub(crate) fn new(truth: Replica, entries: Vec<Arc<CommandEntry>>, changes: Vec<Arc<Change>>, rng: Stream) -> Self {
         Self(Mutex::new(State {
             entries,
-            digests,
+            changes,
             truth,
             voters: BTreeSet::new(),
             term: 0,
@@ -113,11 +113,11 @@ impl Log {
         self.state().entries.get(at).cloned()
     }
 
-    /// The digest that every replica must have after this entry.
+    /// What this entry must change in every replica.
     #[must_use]
-    pub fn digest(&self, index: u64) -> Option<u64> {
+    pub fn change(&self, index: u64) -> Option<Arc<Change>> {
         let at = usize::try_from(index.checked_sub(1)?).ok()?;
-        self.state().digests.get(at).copied()
+        self.state().changes.get(at).cloned()
     }
 
     #[must_use]
@@ -240,11 +240,10 @@ impl World {
 
     fn commit(self: &Arc<Self>, entry: CommandEntry) -> Response {
         let mut state = self.log.state();
-        let response = state.truth.apply(&entry);
+        let (response, change) = state.truth.apply(&entry);
         let entry = Arc::new(entry);
         state.entries.push(Arc::clone(&entry));
-        let digest = state.truth.digest();
-        state.digests.push(digest);
+        state.changes.push(Arc::new(change));
         let index = state.truth.applied();
         drop(state);
         self.trace.say(|| format!("log {} {} -> {}", index, summary(&entry), response_summary(&response)));

@@ -2,6 +2,7 @@
 //! to compare replicas (CON-2).
 
 use std::{
+    collections::BTreeMap,
     hash::{DefaultHasher, Hash, Hasher},
     sync::Arc,
 };
@@ -10,6 +11,14 @@ use vsd_core::{
     cluster::MetaState,
     meta::{CommandEntry, MemKvStore, TableError, Txn, View, apply::apply, table::Response},
 };
+
+/// What one entry has changed.
+#[derive(Debug, Default)]
+pub struct Change {
+    writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// Of the state after it.
+    pub digest: u64,
+}
 
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
@@ -44,16 +53,22 @@ impl Replica {
     ///
     /// # Panics
     /// When the tables cannot be read, which is impossible in memory.
-    pub fn apply(&mut self, entry: &CommandEntry) -> Response {
+    pub fn apply(&mut self, entry: &CommandEntry) -> (Response, Change) {
         let index = self.applied + 1;
         let mut txn = Txn::new(&*self.tables);
         let response = apply(&mut txn, index, entry).expect("tables in memory can be read");
         let writes = txn.into_writes();
         let mut digest = DefaultHasher::new();
         (self.digest, index, &writes).hash(&mut digest);
-        Arc::make_mut(&mut self.tables).write(writes);
-        (self.applied, self.digest) = (index, digest.finish());
-        response
+        let change = Change { writes, digest: digest.finish() };
+        self.copy(&change);
+        (response, change)
+    }
+
+    /// Takes what the next entry has changed in another replica.
+    pub fn copy(&mut self, change: &Change) {
+        Arc::make_mut(&mut self.tables).write(change.writes.clone());
+        (self.applied, self.digest) = (self.applied + 1, change.digest);
     }
 
     #[must_use]

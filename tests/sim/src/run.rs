@@ -212,7 +212,7 @@ fn make_room(world: &Arc<World>) {
         let client = Client::new(&world, CHECKERS / 4);
         let leaving: Vec<NodeId> = {
             let state = world.log.truth().snapshot();
-            let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).unwrap_or_default();
+            let nodes = state.view().all_nodes().unwrap_or_default();
             let leaving = nodes.iter().filter(|node| !node.removed && node.desired_state != DesiredState::In);
             leaving.map(|node| node.id).filter(|node| world.machine_of(*node).is_some()).collect()
         };

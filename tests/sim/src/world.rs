@@ -77,25 +77,26 @@ impl World {
             (0..case.shape.machines).map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones)).collect();
         let base = bootstrapped(&machines[0], &mut rng);
         let mut truth = Replica::new(base);
-        let (mut entries, mut digests) = (Vec::new(), Vec::new());
+        let (mut entries, mut changes) = (Vec::new(), Vec::new());
         for command in founding(&case.shape, &machines) {
             let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command };
-            let response = truth.apply(&entry);
+            let (response, change) = truth.apply(&entry);
             assert!(response.clone().into_result().is_ok(), "{entry:?}: {response:?}");
             entries.push(Arc::new(entry));
-            digests.push(truth.digest());
+            changes.push(Arc::new(change));
         }
         let layout = first_layout(&truth, &machines);
         let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command: Command::LayoutSet { layout } };
-        assert!(truth.apply(&entry).into_result().is_ok(), "the first layout of all nodes");
+        let (response, change) = truth.apply(&entry);
+        assert!(response.into_result().is_ok(), "the first layout of all nodes");
         entries.push(Arc::new(entry));
-        digests.push(truth.digest());
+        changes.push(Arc::new(change));
         for (id, machine) in (1..).zip(&machines) {
             let mut kept = machine.kept();
             kept.id = Some(NodeId(id));
             (kept.replica, kept.flushed) = (truth.clone(), truth.clone());
         }
-        let log = Log::new(truth, entries, digests, Stream::of(seed, "log"));
+        let log = Log::new(truth, entries, changes, Stream::of(seed, "log"));
         log.set_voters(first_voters(machines.len()));
         let oracle = Oracle::new(kernel.clone());
         for machine in &machines {

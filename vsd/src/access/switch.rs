@@ -7,7 +7,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, NodeId},
-    limit::PAGE_ITEMS_MAX,
     text::shell_quote_path,
     token::{Secret, Token},
 };
@@ -66,7 +65,7 @@ pub(super) async fn secure(meta: &Meta, admin_token: Option<Hash>, goal: TlsStag
 pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let (tls, node) = (meta.tls(), meta.node());
     let is_only_voter = is_only_voter(meta);
-    let nodes = meta.local().view().nodes(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
+    let nodes = meta.local().view().all_nodes().map_err(internal_error)?;
     let is_alone = is_only_voter && nodes.iter().all(|other| other.id == node || other.removed);
     match security(meta)? {
         Some(known)

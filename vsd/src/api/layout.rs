@@ -135,7 +135,7 @@ impl Services {
         current: &Layout,
         changes: &[v1::NodeChange],
     ) -> Result<(Vec<LayoutNode>, Vec<NodeId>), Failure> {
-        let records = view.nodes(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
+        let records = view.all_nodes().map_err(internal_error)?;
         let cluster = self.meta.cluster_state();
         let is_up = |id: NodeId| cluster.nodes.iter().any(|node| node.id == id.0 && node.state == "up");
         let joins = |record: &NodeRecord| record.desired_state == DesiredState::In && is_up(record.id);

@@ -231,8 +231,8 @@ impl Services {
     pub(crate) fn policy_context(&self, view: &View<'_>) -> Result<PolicyContext, Failure> {
         let layout = self.meta.layouts().current(view).map_err(internal_error)?;
         let cluster = self.meta.watch_cluster_state().borrow().clone();
-        let is_up = |id: u64| cluster.nodes.iter().all(|node| node.id != id || node.state != "down");
-        let up = layout.iter().flat_map(|layout| &layout.nodes).filter(|node| is_up(node.id.0)).count();
+        let down: Vec<_> = cluster.nodes.iter().filter(|node| node.state == "down").map(|node| node.id).collect();
+        let up = layout.iter().flat_map(|layout| &layout.nodes).filter(|node| !down.contains(&node.id.0)).count();
         Ok(PolicyContext {
             policy: RedundancyPolicy::from_settings(*view).map_err(internal_error)?,
             now: view.cluster_time().map_err(internal_error)?,

@@ -33,7 +33,7 @@ impl Services {
             let live = cluster.nodes.iter().find(|node| node.id == record.id.0).cloned().unwrap_or_default();
             v1::NodeInfo { hidden: hidden.contains(&record.id), ..node_info(&record, live) }
         };
-        Ok(view.nodes(None, PAGE_ITEMS_MAX).map_err(internal_error)?.into_iter().map(node).collect())
+        Ok(view.all_nodes().map_err(internal_error)?.into_iter().map(node).collect())
     }
 
     pub(crate) async fn build_status(&self, consistency: v1::Consistency) -> Result<v1::StatusResponse, Failure> {
@@ -145,7 +145,7 @@ impl Services {
         if corrupt_reads > 0 {
             answer.notes.push(format!("{} read {corrupt_reads} bad chunks since it started", self.node));
         }
-        for dir in view.dirs(None, PAGE_ITEMS_MAX).map_err(internal_error)? {
+        for dir in view.all_dirs().map_err(internal_error)? {
             let what = match dir.state {
                 DirState::Ok => continue,
                 DirState::ReadOnly { reason } => {

@@ -15,7 +15,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::ClusterId,
-    limit::PAGE_ITEMS_MAX,
     text::shell_quote_path,
 };
 use vs_wire::v1;
@@ -81,7 +80,7 @@ impl MarkerFile {
     pub(crate) fn keep_updated(self, cluster: ClusterId, meta: Meta) {
         let mut written = None;
         let mut update = move || {
-            if let Ok(nodes) = meta.stale().state.view().nodes(None, PAGE_ITEMS_MAX) {
+            if let Ok(nodes) = meta.stale().state.view().all_nodes() {
                 let others = nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
                 let members: Vec<_> = others.map(|node| node.spec.addr).collect();
                 if written.replace(members.clone()).as_ref() != Some(&members) {

@@ -7,7 +7,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::NodeId,
-    limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
 use vsd_core::access::caller::check_token;
@@ -48,7 +47,7 @@ impl MetaNode {
             if join.without_log { self.rejoin_without_log(&join).await? } else { self.readmit(&join).await? }
         };
         let state = self.state.read();
-        let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).map_err(MetaError::from)?;
+        let nodes = state.view().all_nodes().map_err(MetaError::from)?;
         let member =
             |record: NodeRecord| v1::Member { id: record.id.0, addr: record.spec.addr, ..v1::Member::default() };
         Ok(v1::JoinResponse {

@@ -13,7 +13,6 @@ use std::{
 use tokio::sync::watch;
 use vs_core::{
     id::{Epoch, NodeId},
-    limit::PAGE_ITEMS_MAX,
     state::NodeState,
 };
 use vs_wire::v1;
@@ -52,6 +51,8 @@ const STATUS_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const STATUS_HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the state is rebuilt: watchers get a change within this time.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+/// With more nodes, heartbeats are answered with the state of the last refresh: building one takes long.
+const FRESH_ANSWER_NODES_MAX: usize = 16;
 /// A state older than this says nothing about other nodes any more.
 const STATE_MAX_AGE: Duration = Duration::from_secs(3);
 
@@ -99,6 +100,12 @@ impl ClusterMonitor {
     /// The state as it is now.
     pub(crate) fn current(&self) -> v1::ClusterState {
         self.build_state().unwrap_or_default()
+    }
+
+    pub(crate) fn heartbeat_answer(&self) -> v1::ClusterState {
+        let last = self.0.state_sender.borrow().clone();
+        let is_own = last.leader == Some(self.0.leadership.node().0);
+        if is_own && last.nodes.len() > FRESH_ANSWER_NODES_MAX { (*last).clone() } else { self.current() }
     }
 
     pub(crate) fn watch(&self) -> watch::Receiver<Arc<v1::ClusterState>> {
@@ -397,7 +404,7 @@ fn node_infos(
     live: impl Fn(NodeId) -> (v1::NodeInfo, NodeState, Option<u64>),
 ) -> Result<Vec<v1::NodeInfo>, TableError> {
     let layout = layouts.current(view)?;
-    let records = view.nodes(None, PAGE_ITEMS_MAX)?;
+    let records = view.all_nodes()?;
     let node = |record: NodeRecord| {
         let (live, shown, heard_ms) = live(record.id);
         let placed = layout.as_ref().and_then(|layout| layout.nodes.iter().find(|node| node.id == record.id));

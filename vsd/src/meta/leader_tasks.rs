@@ -10,7 +10,6 @@ use tokio::{sync::watch, time::Instant};
 use vs_core::{
     id::{Epoch, NodeId},
     layout::{Layout, LayoutNode},
-    limit::PAGE_ITEMS_MAX,
     placement::{self, FullNodes},
     state::NodeState,
 };
@@ -124,7 +123,7 @@ impl LeaderTasks {
     fn next_learner(&self) -> Result<Option<NodeId>, TableError> {
         let metrics = self.leadership.metrics();
         let membership = metrics.membership_config.membership();
-        let nodes = self.state.read().view().nodes(None, PAGE_ITEMS_MAX)?;
+        let nodes = self.state.read().view().all_nodes()?;
         let new = nodes.into_iter().find(|node| self.can_be_learner(node) && membership.get_node(&node.id.0).is_none());
         Ok(new.map(|node| node.id))
     }
@@ -138,7 +137,7 @@ impl LeaderTasks {
         let learners: BTreeSet<_> = membership.learner_ids().map(NodeId).collect();
         let matched = metrics.replication.clone().unwrap_or_default();
         let last = metrics.last_log_index.unwrap_or(0);
-        let records = self.state.read().view().nodes(None, PAGE_ITEMS_MAX)?;
+        let records = self.state.read().view().all_nodes()?;
         let known: BTreeSet<_> =
             records.iter().map(|node| node.id).chain(voters.clone()).chain(learners.clone()).collect();
         let member = |node: NodeId| {

@@ -247,7 +247,7 @@ impl peer_server::Peer for PeerService {
         if self.0.leadership.metrics().membership_config.membership().get_node(&from.0).is_some() {
             self.0.monitor.record_heartbeat(from, report);
         }
-        Ok(Response::new(v1::HeartbeatResponse { state: Some(self.0.monitor.current()) }))
+        Ok(Response::new(v1::HeartbeatResponse { state: Some(self.0.monitor.heartbeat_answer()) }))
     }
 
     async fn digest(&self, request: Request<v1::DigestRequest>) -> Result<Response<v1::DigestResponse>, Status> {

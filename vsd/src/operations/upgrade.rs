@@ -13,10 +13,7 @@ use std::{
     time::Duration,
 };
 
-use vs_core::{
-    error::{ErrorCode, Failure},
-    limit::PAGE_ITEMS_MAX,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_core::meta::{Command, apply::held_upgrade_step, table::COMMAND_VERSION};
 
@@ -85,7 +82,7 @@ impl UpgradeTimer {
 
     pub(super) async fn status(&self) -> Result<v1::UpgradeStatus, Failure> {
         let state = self.meta.read().await?;
-        let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
+        let nodes = state.view().all_nodes().map_err(internal_error)?;
         Ok(v1::UpgradeStatus {
             cluster_version: state.view().upgrade().map_err(internal_error)?.version,
             node_versions: nodes

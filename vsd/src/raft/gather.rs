@@ -9,9 +9,12 @@ const STEPS_MAX: u32 = 4;
 
 /// Waits until as many have come as the last round has `answered`, or until no more come.
 pub(super) async fn gather(answered: usize, waiting: impl Fn() -> usize) {
+    if answered < BUSY_ROUND_CALLERS {
+        return;
+    }
     let mut seen = waiting();
     let expected = seen + answered;
-    for step in (0..STEPS_MAX).filter(|_| answered >= BUSY_ROUND_CALLERS) {
+    for step in 0..STEPS_MAX {
         tokio::time::sleep(STEP).await;
         let before = std::mem::replace(&mut seen, waiting());
         // the first step may end before any answer has reached its caller
@@ -33,7 +36,7 @@ mod tests {
         {
             let looks = Cell::new(0);
             gather(answered, || coming * looks.replace(looks.get() + 1)).await;
-            assert_eq!(looks.get() - 1, steps, "{answered} answered, {coming} a step");
+            assert_eq!(looks.get().saturating_sub(1), steps, "{answered} answered, {coming} a step");
         }
     }
 }

@@ -100,7 +100,7 @@ pub(crate) fn summarize_offline(dir: &Path, node: NodeId) -> Result<OfflineSumma
     let view = View::new(&tables);
     let not_begun = || OpenError::NotBootstrapped { path: dir.to_owned() };
     let cluster = view.cluster().map_err(|error| damaged(&error))?.ok_or_else(not_begun)?;
-    for node in view.nodes(None, PAGE_ITEMS_MAX).map_err(|error| damaged(&error))? {
+    for node in view.all_nodes().map_err(|error| damaged(&error))? {
         if node.removed {
             addrs.remove(&node.id);
         } else {
@@ -230,7 +230,7 @@ fn counts(view: &View<'_>) -> Result<Counts, TableError> {
         after = Some(last.id);
         counts.assets += page.iter().filter(|asset| asset.state != AssetState::Dead).count() as u64;
     }
-    let nodes = view.nodes(None, PAGE_ITEMS_MAX)?;
+    let nodes = view.all_nodes()?;
     counts.nodes = nodes.iter().filter(|node| !node.removed).count() as u64;
     Ok(counts)
 }

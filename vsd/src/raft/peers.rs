@@ -34,7 +34,6 @@ use vs_client::connect::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
-    limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::{MESSAGE_BYTES_MAX, failure_from_status, status_from_failure, v1::peer_client::PeerClient};
 use vsd_core::meta::{TableError, View};
@@ -170,7 +169,7 @@ impl Peers {
 
     /// Takes the other nodes' addresses from the state, where they have changed there.
     pub(crate) fn update_addrs(&self, view: &View<'_>) -> Result<(), TableError> {
-        for node in view.nodes(None, PAGE_ITEMS_MAX)?.into_iter().filter(|node| node.id != self.0.identity.node) {
+        for node in view.all_nodes()?.into_iter().filter(|node| node.id != self.0.identity.node) {
             let addr = node.spec.addr;
             let before = lock(&self.0.recorded_addrs).insert(node.id, addr.clone());
             if before.is_none_or(|before| before != addr) {

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
-use vs_core::{id::NodeId, limit::PAGE_ITEMS_MAX, placement, state::NodeState};
+use vs_core::{id::NodeId, placement, state::NodeState};
 use vsd_core::{
     cluster::{MetaState, NodeHost, view::DiskUsage},
     layout::next_layout::{LayoutPlanner, NextLayout, NodeObservation},
@@ -137,7 +137,7 @@ impl Node {
         let voters = self.world.log.voters();
         let applied = self.applied_indexes();
         let committed = self.committed.get();
-        let records = state.view().nodes(None, PAGE_ITEMS_MAX)?;
+        let records = state.view().all_nodes()?;
         let known: BTreeSet<NodeId> = records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);

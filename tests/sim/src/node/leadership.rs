@@ -4,7 +4,7 @@
 use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
 use futures::future::{Either, select};
-use vs_core::{id::NodeId, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_core::{id::NodeId, state::NodeState};
 use vsd_core::{
     cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector},
     meta::table::{LeaderTerm, NodeRecord},
@@ -22,6 +22,8 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(450);
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Entries that are applied at once.
 const APPLIED_MAX: u64 = 64;
+/// Further machines copy what an entry has changed: one process cannot do the work of 1,000. Seeds draw fewer.
+const APPLYING_MACHINES_MAX: usize = 32;
 
 impl Node {
     #[must_use]
@@ -114,7 +116,7 @@ impl Node {
     /// All members. Removed nodes are included while they vote.
     fn others(&self) -> Vec<(NodeId, usize)> {
         let (state, voters) = (self.snapshot(), self.world.log.voters());
-        let nodes = state.view().nodes(None, PAGE_ITEMS_MAX).unwrap_or_default();
+        let nodes = state.view().all_nodes().unwrap_or_default();
         let takes_part = |node: &NodeRecord| !node.removed || voters.contains(&node.id);
         let others = nodes.into_iter().filter(|node| node.id != self.id && takes_part(node));
         others.filter_map(|node| Some((node.id, crate::machine::machine_at(&node.spec.addr)?))).collect()
@@ -177,7 +179,10 @@ impl Node {
         while kept.replica.applied() < index {
             let next = kept.replica.applied() + 1;
             let Some(entry) = self.world.log.entry(next) else { break };
-            kept.replica.apply(&entry);
+            match self.world.log.change(next).filter(|_| self.machine.at >= APPLYING_MACHINES_MAX) {
+                Some(change) => kept.replica.copy(&change),
+                None => drop(kept.replica.apply(&entry)),
+            }
             let digest = kept.replica.digest();
             crate::invariant::con2::applied(&self.world, self.id, next, digest);
             if next.is_multiple_of(APPLIED_MAX) {
@@ -219,7 +224,7 @@ impl Node {
         let view = state.view();
         let reports = lock(&self.reports).clone();
         let health = lock(&self.health).clone();
-        let records = view.nodes(None, PAGE_ITEMS_MAX).unwrap_or_default();
+        let records = view.all_nodes().unwrap_or_default();
         let nodes = records.into_iter().map(|record| {
             let id = record.id;
             let (own, shown, heard_ms) = if id == self.id {

@@ -6,7 +6,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     id::{AssetId, Ballot, NodeId, UploadId, Version, VideoId},
-    limit::PAGE_ITEMS_MAX,
     state::ReplicaState,
 };
 use vsd_core::{
@@ -159,7 +158,7 @@ impl Node {
         let layouts = layouts.iter().map(|layout| (**layout).clone()).collect();
         let cluster = self.cluster_view();
         let mut nodes: Vec<NodeId> =
-            view.nodes(None, PAGE_ITEMS_MAX)?.into_iter().filter(|node| !node.removed).map(|node| node.id).collect();
+            view.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id).collect();
         nodes.sort_unstable();
         let is_away = |node: &NodeId| cluster.node(*node).is_some_and(|node| !node.state.is_up());
         let away = nodes.iter().copied().filter(is_away).collect();

@@ -16,7 +16,7 @@ pub struct ClusterView {
     pub leader: Option<NodeId>,
     /// Of the newest layout.
     pub epoch: Epoch,
-    /// All registered nodes, removed ones too.
+    /// All registered nodes by id, removed ones too.
     pub nodes: Vec<ClusterNode>,
 }
 
@@ -39,7 +39,7 @@ pub struct ClusterNode {
 impl ClusterView {
     #[must_use]
     pub fn node(&self, node: NodeId) -> Option<&ClusterNode> {
-        self.nodes.iter().find(|known| known.id == node)
+        self.nodes.binary_search_by_key(&node, |known| known.id).ok().map(|at| &self.nodes[at])
     }
 
     /// The state of a node as a write target: up, full, suspect or down. An unlisted node counts as up.

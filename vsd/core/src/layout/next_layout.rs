@@ -83,7 +83,7 @@ impl LayoutPlanner {
         now: Duration,
     ) -> Result<Option<NextLayout>, TableError> {
         let Some(current) = layouts.current(view)? else { return Ok(None) };
-        let records = view.nodes(None, PAGE_ITEMS_MAX)?;
+        let records = view.all_nodes()?;
         let desired = self.desired_nodes(view, &current, &records, &observe, now)?;
         let drop_delay = Duration::from_millis(view.setting(SettingName::DropDelay)?);
         let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, drop_delay, now);
@@ -128,10 +128,12 @@ impl LayoutPlanner {
         now: Duration,
     ) -> Result<Vec<LayoutNode>, TableError> {
         let grace = Duration::from_millis(view.setting(SettingName::RepairGrace)?);
+        let sound = view.all_dirs()?.into_iter().filter(|dir| dir.state == DirState::Ok);
+        let ready: BTreeSet<_> = sound.map(|dir| dir.node).collect();
         let mut desired = Vec::new();
         for record in records.iter().filter(|record| record.has_role(Role::Storage)) {
             let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } = observe(record.id);
-            let is_ready = view.dirs_of(record.id)?.iter().any(|dir| dir.state == DirState::Ok);
+            let is_ready = ready.contains(&record.id);
             let gone_for = match (is_ready, liveness) {
                 (false, _) => now.saturating_sub(*self.unusable_since.entry(record.id).or_insert(now)),
                 (true, NodeState::Down) => Duration::from_millis(down_ms),

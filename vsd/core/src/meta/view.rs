@@ -6,7 +6,7 @@
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AccountId, AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{AccountId, AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::Layout,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     manifest::{ManifestHead, MisplacedReplica, Part, Track},
@@ -24,7 +24,7 @@ use super::{
         clock::{Clock, Clocks, ClusterTime},
         cluster::{Cluster, ClusterRecord, EndedIncarnations, incarnation_of},
         counters::{self, Counter},
-        dirs::{self, DirRecord, Dirs},
+        dirs::{self, DirRecord},
         events::{Event, Events},
         jobs::{JobRecord, Jobs},
         layouts::{self, Layouts},
@@ -338,13 +338,18 @@ impl<'a> View<'a> {
         self.list::<Nodes>(after, limit)
     }
 
+    /// Not a page: with the removed ones they are more than one holds.
+    pub fn all_nodes(&self) -> Read<Vec<NodeRecord>> {
+        super::table::nodes::all(self.tables)
+    }
+
     /// Chunk directories of all nodes.
-    pub fn dirs(&self, after: Option<DirId>, limit: u32) -> Read<Vec<DirRecord>> {
-        self.list::<Dirs>(after, limit)
+    pub fn all_dirs(&self) -> Read<Vec<DirRecord>> {
+        dirs::all(self.tables)
     }
 
     pub fn dirs_of(&self, node: NodeId) -> Read<Vec<DirRecord>> {
-        dirs::of_node(self.tables, node)
+        Ok(self.all_dirs()?.into_iter().filter(|dir| dir.node == node).collect())
     }
 
     /// The current epoch; none before the bootstrap.
@@ -421,7 +426,7 @@ impl<'a> View<'a> {
 
     /// The members that have not reached the stage of TLS.
     pub fn nodes_behind(&self, security: &SecurityRecord) -> Read<Vec<NodeId>> {
-        let members = self.nodes(None, PAGE_ITEMS_MAX)?.into_iter().filter(|node| !node.removed).map(|node| node.id);
+        let members = self.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id);
         Ok(members.filter(|node| security.reached.get(node) < Some(&security.stage)).collect())
     }
 

@@ -188,7 +188,7 @@ impl PassContext {
             return Ok(None);
         }
         let mut nodes = BTreeMap::new();
-        for record in view.nodes(None, PAGE_ITEMS_MAX)? {
+        for record in view.all_nodes()? {
             let reported = cluster.node(record.id);
             let state = match reported.map(|node| node.state) {
                 _ if record.removed => NodeState::Out,

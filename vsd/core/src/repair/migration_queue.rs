@@ -48,6 +48,8 @@ pub(super) struct MigrationHistory {
     pub(super) failed: BTreeMap<AssetId, Duration>,
     /// Pending versions of other leaders that were left alone, and since when.
     pub(super) pending_since: BTreeMap<(AssetId, Version), ClusterTime>,
+    /// The next scan begins with the page in which the last one found work.
+    page_after: Option<AssetId>,
 }
 
 /// The settings and the state that a scan decides by.
@@ -106,22 +108,26 @@ impl<S: NodeHost> Repairer<S> {
                 return Ok(next);
             }
         }
-        let mut after = None;
+        let mut has_skipped = memory.page_after.is_some();
         loop {
-            let page = view.assets(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else {
+            let page = view.assets(memory.page_after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last().map(|asset| asset.id) else {
+                memory.page_after = None;
+                if std::mem::take(&mut has_skipped) {
+                    continue;
+                }
                 if !is_blocked {
                     self.close_idle_jobs(&inputs, &memory.failed).await?;
                 }
                 return Ok(NextMigration::Idle);
             };
-            after = Some(last.id);
             for asset in page {
                 let is_due = !memory.failed.contains_key(&asset.id);
                 if let Some(next) = self.consider(&inputs, asset, is_due, &mut memory.pending_since).await? {
                     return Ok(next);
                 }
             }
+            memory.page_after = Some(last);
         }
     }
 

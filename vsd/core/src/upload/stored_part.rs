@@ -5,7 +5,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     layout::Layout,
-    limit::PAGE_ITEMS_MAX,
     manifest::{ChunkRef, ManifestHead, Part, Track},
     read::{ReadContext, gather::read_group},
 };
@@ -37,7 +36,7 @@ impl StoredPart {
         })?;
         let layouts =
             node.layouts().for_reader(&view, head.placement_epoch)?.iter().map(|layout| (**layout).clone()).collect();
-        let nodes: Vec<_> = view.nodes(None, PAGE_ITEMS_MAX)?.iter().map(|node| node.id).collect();
+        let nodes: Vec<_> = view.all_nodes()?.iter().map(|node| node.id).collect();
         let cluster = node.cluster_view();
         let unavailable = nodes.iter().copied().filter(|node| cluster.target_state(*node).is_silent()).collect();
         Ok(Self { part, layouts, nodes, unavailable })

@@ -71,10 +71,10 @@ impl TableDef for Dirs {
     type Value = DirRecord;
 }
 
-/// All directories of a node, including missing ones.
-pub(crate) fn of_node(tables: &dyn KvStore, node: NodeId) -> Result<Vec<DirRecord>, TableError> {
+/// Including missing ones.
+pub(crate) fn all(tables: &dyn KvStore) -> Result<Vec<DirRecord>, TableError> {
     let all = page::<Dirs>(tables, &[Dirs::TAG], None, usize::MAX)?;
-    Ok(all.into_iter().map(|(_, dir)| dir).filter(|dir| dir.node == node).collect())
+    Ok(all.into_iter().map(|(_, dir)| dir).collect())
 }
 
 #[cfg(test)]

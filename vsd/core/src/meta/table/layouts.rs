@@ -9,7 +9,7 @@ use vs_core::{
 use super::counters::{self, Counter};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
-    table_def::{TableDef, page},
+    table_def::{TableDef, key, page, range},
 };
 
 /// Most epochs removed in one step.
@@ -94,10 +94,7 @@ pub(crate) fn first_placing_on(layouts: &[Layout], ids: &[NodeId]) -> Option<Epo
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
     let oldest = epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !injected!(EpochForgottenTooEarly));
     let needed = oldest.or(current_epoch(txn)?).unwrap_or_default();
-    for (epoch, _) in page::<Layouts>(txn, &[Layouts::TAG], None, PRUNED_MAX)? {
-        if epoch >= needed {
-            break;
-        }
+    for (epoch, _) in range::<Layouts>(txn, &[Layouts::TAG], &key::<Layouts>(&needed), PRUNED_MAX)? {
         txn.delete::<Layouts>(&epoch);
         txn.delete::<EpochRefCounts>(&epoch);
     }

@@ -1,6 +1,6 @@
 //! Joining and removing nodes, layouts and incarnations, by example.
 
-use crate::meta::table::{AssetIdState, DirSpec, NodeRecord, NodeSpec, Response, Role};
+use crate::meta::table::{AssetIdState, DirSpec, NodeRecord, NodeSpec, Response, Role, nodes::NODES_MAX};
 use std::collections::BTreeSet;
 
 use vs_core::id::DirId;
@@ -157,6 +157,19 @@ fn node_that_may_hold_chunks_cannot_be_removed() {
         assert_eq!(code(&meta.run(command.clone())), Some(ErrorCode::Conflict), "{command:?}");
     }
     assert_eq!(joined(&mut meta, 5), NodeId(6), "ids are not used again");
+}
+
+#[test]
+fn the_limit_counts_members_and_all_of_them_are_read() {
+    let mut meta = TestMeta::new();
+    let removed = joined(&mut meta, 2);
+    assert_eq!(meta.run(removal(removed.0)), Response::Done);
+    let mut admits = |key: usize| {
+        let join = Command::NodeJoin { key: Uuid::from_u128(key as u128), spec: spec() };
+        meta.run(join).into_result().is_ok()
+    };
+    assert_eq!((NODES_MAX..2 * NODES_MAX).filter(|key| admits(*key)).count(), NODES_MAX - 1);
+    assert_eq!(meta.view().all_nodes().expect("readable").iter().filter(|node| !node.removed).count(), NODES_MAX);
 }
 
 #[test]

@@ -281,7 +281,7 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     let after = invariant::fates(&meta.tables, 100);
     assert!(fates.iter().zip(&after).all(|(was, is)| was <= is), "assets only go forward: {command:?}");
     playback.assert_preserved(&leader::playback_fingerprint(&meta.tables), command);
-    let dirs = meta.view().dirs(None, 1_000).expect("readable");
+    let dirs = meta.view().all_dirs().expect("readable");
     known_dirs.extend(dirs.iter().map(|dir| dir.id));
     assert_eq!(known_dirs.len(), dirs.len(), "directories stay in the tables");
     if let Command::Tick { .. } = command {
