@@ -158,9 +158,11 @@ impl Issued {
 /// A port that is free on every address, and that no outgoing connection takes.
 #[must_use]
 pub fn free_port() -> u16 {
+    // `vsd dev --nodes 5` takes the next ports too
+    const STEP: u32 = 5;
     static NEXT: AtomicU32 = AtomicU32::new(0);
     let (own, width) = (std::process::id().wrapping_mul(97) % PORTS.end, PORTS.end - PORTS.start);
-    let next = |_| u16::try_from(PORTS.start + (own + NEXT.fetch_add(1, Ordering::Relaxed)) % width).ok();
+    let next = |_| u16::try_from(PORTS.start + (own + NEXT.fetch_add(STEP, Ordering::Relaxed)) % width).ok();
     PORTS
         .filter_map(next)
         .find(|port| TcpListener::bind((Ipv4Addr::UNSPECIFIED, *port)).is_ok())

@@ -182,8 +182,9 @@ fn drain(cluster: &Cluster, tools: &Tools, at: usize) -> bool {
     output.fails(11, "VS-E1101");
     expected.fails(11, "VS-E1101");
     let others: BTreeSet<_> = cluster.others(at).into_iter().filter_map(|other| cluster.id(other, 0)).collect();
-    // disks change between the calls, so a node near the limit counts only if a later dry run names it too
-    let later = tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]).json()["why"].to_string();
+    // disks and weights change between the calls, so a node counts only if a later dry run of that layout names it too
+    let later = tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]).json();
+    let later = if later["epoch"] == plan["epoch"] { later["why"].to_string() } else { String::new() };
     assert!(output.err.contains("would be"), "{output}");
     for line in why {
         let named = line.split(' ').next().unwrap_or_default();
