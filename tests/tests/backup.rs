@@ -301,7 +301,11 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let hashes = tracks(tools, &film.id).into_iter().filter(|track| track["kind"] == "subtitle");
     let parts: Vec<_> = hashes.map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12])).collect();
     let _ = tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
+    let other = store(&node, 9, &[]);
+    assert_ne!(vsctl(tools, "backup create b").code, 0);
+    must(tools, &format!("purge --yes {}", other.id));
     assert_ne!(vsctl(tools, "backup create b --prune --yes").code, 0);
+    assert!(record_of(tools, &other).exists(), "a run with a failure prunes nothing");
     must(tools, "backup verify b");
     let _ = tools.shell("rmdir b/*.part").ok();
     must(tools, "backup create b");

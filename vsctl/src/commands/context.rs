@@ -191,12 +191,11 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
         }
         LOGIN_KEYS.iter().try_for_each(|key| file.unset(Some(&args.name), key))?;
     }
-    // a new name for nodes that one is logged in to
+    // a new name for the nodes of the current context keeps its log-in
     let config = file.config()?;
-    let mut known = config.contexts().values().filter(|other| other.endpoints.as_deref().is_some_and(shares_addr));
-    if let Some((token, authority)) =
-        known.find_map(|other| other.token.zip(other.authority)).filter(|_| before.is_empty())
-    {
+    let current = config.current_name().and_then(|name| config.contexts().get(name));
+    let current = current.filter(|current| before.is_empty() && current.endpoints.as_deref().is_some_and(shares_addr));
+    if let Some((token, authority)) = current.and_then(|current| current.token.zip(current.authority)) {
         let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
         LOGIN_KEYS.iter().zip(values).try_for_each(|(key, value)| file.set(Some(&args.name), key, &value))?;
     }

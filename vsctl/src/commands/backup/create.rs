@@ -198,6 +198,7 @@ impl Copier<'_> {
         let chosen = self.app.query("ListRedundancy", request, list).await?.items.pop().map(|info| info.chosen);
         Ok(Record {
             id: manifest.id,
+            is_unplayable: video.status() == v1::VideoStatus::Failed,
             title: video.title,
             description: video.description,
             tags: video.tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
@@ -283,8 +284,12 @@ impl Copier<'_> {
         let gone: Vec<_> = backup.records.values().filter(|record| !listed.contains(&record.id)).cloned().collect();
         let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
         // the files of a video whose copy failed are in no record yet
-        let unused = if args.prune && !report.has_failures() { backup.unused_files() } else { Vec::new() };
-        let prunes = args.prune && ids.len() + unused.len() > 0;
+        let may_prune = args.prune && !report.has_failures();
+        if args.prune && !may_prune {
+            app.print_message("! nothing is pruned until every video is copied");
+        }
+        let unused = if may_prune { backup.unused_files() } else { Vec::new() };
+        let prunes = may_prune && ids.len() + unused.len() > 0;
         let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
         let has_unused = !unused.is_empty();
         if !app.dry_run {

@@ -56,6 +56,9 @@ pub(super) struct Record {
     pub(super) files: Vec<TrackFile>,
     /// It was no longer in the library at the last run.
     pub(super) is_removed: bool,
+    /// ffmpeg could not read its file.
+    #[serde(default)]
+    pub(super) is_unplayable: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

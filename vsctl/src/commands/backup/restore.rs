@@ -159,7 +159,7 @@ impl Restorer<'_> {
         let (_, bytes) = check_files(self.backup, record).await?;
         if !self.app.dry_run {
             if let Err(failure) = self.upload(record, is_new).await {
-                if !is_new || !self.has_unplayable_original(record).await {
+                if !(is_new && record.is_unplayable && self.has_unplayable_original(record).await) {
                     return Err(failure);
                 }
                 self.app
