@@ -198,7 +198,7 @@ impl Copier<'_> {
         let chosen = self.app.query("ListRedundancy", request, list).await?.items.pop().map(|info| info.chosen);
         Ok(Record {
             id: manifest.id,
-            is_unplayable: video.status() == v1::VideoStatus::Failed,
+            is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
             title: video.title,
             description: video.description,
             tags: video.tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
