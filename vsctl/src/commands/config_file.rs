@@ -14,11 +14,15 @@ use vs_client::cli::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    hash::Hash,
     text::sanitize,
+    token::Token,
     token::redact,
 };
 
 use crate::app::App;
+
+const LOGIN_KEYS: [&str; 3] = ["cluster", "authority", "token"];
 
 #[derive(Debug)]
 pub(crate) struct ConfigFile {
@@ -84,6 +88,15 @@ impl ConfigFile {
             table.remove(key);
         }
         self.check()
+    }
+
+    pub(super) fn set_login(&mut self, context: &str, token: &Token, authority: Hash) -> Result<(), Failure> {
+        let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
+        LOGIN_KEYS.iter().zip(values).try_for_each(|(key, value)| self.set(Some(context), key, &value))
+    }
+
+    pub(super) fn unset_login(&mut self, context: &str) -> Result<(), Failure> {
+        LOGIN_KEYS.iter().try_for_each(|key| self.unset(Some(context), key))
     }
 
     /// Sets or removes the current context.

@@ -171,33 +171,29 @@ fn ls(app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
-const LOGIN_KEYS: [&str; 3] = ["cluster", "authority", "token"];
-
 fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     check_context_name(&args.name).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
     let mut file = ConfigFile::open()?;
-    let is_first = file.config()?.contexts().is_empty();
-    let before =
-        file.config()?.contexts().get(&args.name).and_then(|context| context.endpoints.clone()).unwrap_or_default();
+    let config = file.config()?;
+    let (is_first, known) = (config.contexts().is_empty(), config.contexts().get(&args.name));
+    let before = known.and_then(|context| context.endpoints.as_deref()).unwrap_or_default();
     let shares_addr =
         |addrs: &[String]| args.endpoints.split(',').any(|addr| addrs.iter().any(|known| known == addr.trim()));
     // with other nodes altogether, another cluster may be meant
-    if !shares_addr(&before) {
-        if let Some(cluster) = file.config()?.contexts().get(&args.name).and_then(|context| context.cluster) {
+    if !shares_addr(before) {
+        if let Some(cluster) = known.and_then(|context| context.cluster) {
             app.print_message(&format!(
                 "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows which one answers",
                 cluster.short()
             ));
         }
-        LOGIN_KEYS.iter().try_for_each(|key| file.unset(Some(&args.name), key))?;
+        file.unset_login(&args.name)?;
     }
     // a new name for the nodes of the current context keeps its log-in
-    let config = file.config()?;
     let current = config.current_name().and_then(|name| config.contexts().get(name));
     let current = current.filter(|current| before.is_empty() && current.endpoints.as_deref().is_some_and(shares_addr));
     if let Some((token, authority)) = current.and_then(|current| current.token.zip(current.authority)) {
-        let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
-        LOGIN_KEYS.iter().zip(values).try_for_each(|(key, value)| file.set(Some(&args.name), key, &value))?;
+        file.set_login(&args.name, &token, authority)?;
     }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
     if args.make_current || is_first {

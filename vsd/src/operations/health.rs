@@ -46,10 +46,8 @@ impl Health {
             window = window.max(age.min(GROWTH_WINDOW));
             grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
         }
-        let storing = status
-            .nodes
-            .iter()
-            .filter(|node| node.weight_milli > 0 && !["down", "draining"].contains(&node.state.as_str()));
+        let is_away = |state: &str| matches!(NodeState::from_name(state), NodeState::Down | NodeState::Draining);
+        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(&node.state));
         let room_bytes = usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
         let left_s = room_bytes
             .and_then(|room| (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into()));

@@ -209,10 +209,8 @@ pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
 
 pub(super) fn save_login(context: &str, addrs: &[String], token: &Token) -> Result<(), Failure> {
     let mut file = ConfigFile::open()?;
-    let values = [addrs.join(","), token.cluster.to_string(), token.authority.to_string(), token.reveal()];
-    for (key, value) in ["endpoints", "cluster", "authority", "token"].into_iter().zip(values) {
-        file.set(Some(context), key, &value)?;
-    }
+    file.set(Some(context), "endpoints", &addrs.join(","))?;
+    file.set_login(context, token, token.authority)?;
     file.use_context(Some(context));
     file.save()
 }

@@ -291,7 +291,6 @@ impl Copier<'_> {
         let unused = if may_prune { backup.unused_files() } else { Vec::new() };
         let prunes = may_prune && ids.len() + unused.len() > 0;
         let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
-        let has_unused = !unused.is_empty();
         if !app.dry_run {
             for record in gone.iter().filter(|record| !record.is_removed) {
                 backup.save(Record { is_removed: true, ..record.clone() })?;
@@ -299,10 +298,10 @@ impl Copier<'_> {
             backup.save_header()?;
             if prunes {
                 app.confirm(&format!("delete {videos} and {files} from the backup, for good?")).await?;
-                backup.delete(&ids, unused)?;
+                backup.delete(&ids, &unused)?;
             }
         }
-        if has_unused {
+        if !unused.is_empty() {
             app.print_change(&format!("delete {files}"), &format!("deleted {files}"));
         }
         for record in gone.iter().filter(|record| prunes || !record.is_removed) {

@@ -227,13 +227,13 @@ impl Backup {
     }
 
     /// Deletes records, and then `unused` and those of their files that no other video has.
-    pub(super) fn delete(&mut self, ids: &[VideoId], unused: Vec<PathBuf>) -> Result<(), Failure> {
+    pub(super) fn delete(&mut self, ids: &[VideoId], unused: &[PathBuf]) -> Result<(), Failure> {
         let gone: Vec<_> = ids.iter().filter_map(|id| self.records.remove(id)).collect();
         self.unreadable.retain(|id, _| !ids.contains(id));
         self.save_header()?;
         let used = self.used_files();
         let files = gone.iter().flat_map(|record| &record.files).map(|file| self.root.join(&file.path));
-        let files = files.filter(|path| !used.contains(path)).chain(unused);
+        let files = files.filter(|path| !used.contains(path)).chain(unused.iter().cloned());
         ids.iter().map(|id| self.record_path(*id)).chain(files).try_for_each(|path| match fs::remove_file(&path) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(file_error(&path, "remove", &error)),
             _ => Ok(()),
