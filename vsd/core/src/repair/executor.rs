@@ -27,6 +27,7 @@ use vs_core::{
 
 use super::{
     cluster_state::{ClusterFingerprint, PassContext, cluster_fingerprint},
+    priority::TaskLimit,
     status::{ActionTarget, OperatorAction, RepairStatus, WorkState, WriteThrottle},
     survey::Survey,
     task::{CopyTask, TaskKind, TaskResult},
@@ -240,7 +241,8 @@ impl<S: NodeHost> Repairer<S> {
         let Some(term) = term else { return Ok(None) };
         let started_at = self.host.now();
         context.mark_full(term.recently_full(started_at));
-        let survey = Survey::run(&self.host, &context, &state, term.take_recent_failures(started_at)).boxed().await?;
+        let failed = term.take_recent_failures(started_at);
+        let survey = Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
         let survey_time = self.since(started_at);
         term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
         // the next steps may take hours
@@ -312,7 +314,7 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<PassOutcome, Unavailable> {
         let started_at = self.host.now();
         let mut ahead = RemainingTasks::of(survey);
-        let mut moved = false;
+        let (mut moved, mut finished) = (false, 0);
         term.forget_failures();
         let allowed: Vec<_> = survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
         let mut allowed = allowed.into_iter();
@@ -334,6 +336,7 @@ impl<S: NodeHost> Repairer<S> {
             running -= 1;
             moved |= !done.written.is_empty();
             let is_done = done.error.is_none();
+            finished += usize::from(is_done);
             self.record_result(term, task, done);
             if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
                 let placement = self.commit_placement(term.verified.clone(), context, task.asset, epoch);
@@ -354,6 +357,7 @@ impl<S: NodeHost> Repairer<S> {
             }
         }
         drop(open);
+        term.task_limit = TaskLimit::after(survey_time, finished, self.since(started_at));
         Ok(if moved { PassOutcome::MoreWork } else { PassOutcome::Blocked })
     }
 

@@ -12,6 +12,7 @@ use super::{
     cluster_state::{LayoutHistory, PassContext, first_down_node},
     executor::Repairer,
     scheme_policy::{DesiredScheme, RedundancyPolicy, desired_scheme, total_views},
+    survey::asset_page,
 };
 use crate::{
     cluster::io::{MetaState, NodeHost, Unavailable},
@@ -110,7 +111,7 @@ impl<S: NodeHost> Repairer<S> {
         }
         let mut has_skipped = memory.page_after.is_some();
         loop {
-            let page = view.assets(memory.page_after, PAGE_ITEMS_MAX)?;
+            let page = asset_page(&self.host, state, memory.page_after).await?;
             let Some(last) = page.last().map(|asset| asset.id) else {
                 memory.page_after = None;
                 if std::mem::take(&mut has_skipped) {

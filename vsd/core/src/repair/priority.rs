@@ -25,6 +25,34 @@ const RETRY_AFTER_MIN: Duration = Duration::from_secs(60);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// Failures in memory; with more of them all tasks count as new.
 const FAILED_TASKS_MAX: usize = 100_000;
+/// Bounds of a [`TaskLimit`]. A task takes some 400 bytes, and a survey holds up to three times the limit.
+const TASKS_MIN: usize = 4_096;
+const TASKS_MAX: usize = 65_536;
+/// The tasks of a pass should take this many times as long as its survey.
+const WORK_PER_SURVEY: u128 = 4;
+
+/// How many tasks a pass keeps; the next one finds the others. A short list retries failed repairs sooner, and a long
+/// one keeps a large library from being surveyed for longer than it is repaired.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TaskLimit(usize);
+
+impl Default for TaskLimit {
+    fn default() -> Self {
+        Self(TASKS_MIN)
+    }
+}
+
+impl TaskLimit {
+    /// For the pass after one that finished so many tasks in `work_time`.
+    pub(crate) fn after(survey_time: Duration, finished: usize, work_time: Duration) -> Self {
+        let tasks = finished as u128 * WORK_PER_SURVEY * survey_time.as_micros() / work_time.as_micros().max(1);
+        Self(usize::try_from(tasks).unwrap_or(TASKS_MAX).clamp(TASKS_MIN, TASKS_MAX))
+    }
+
+    pub(crate) fn get(self) -> usize {
+        self.0
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TaskClass {

@@ -3,7 +3,10 @@
 //! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the responses. Nodes respond
 //! from their index, and the task limit bounds memory.
 
-use std::collections::{BTreeMap, HashSet};
+use std::{
+    collections::{BTreeMap, HashSet},
+    time::Duration,
+};
 
 use vs_core::{
     hash::{ChunkHash, Hash},
@@ -16,7 +19,7 @@ use vs_core::{
 use super::{
     cluster_state::{LayoutHistory, MisplacedReplicas, PassContext},
     plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
-    priority::{TaskClass, TaskPriority, keep_most_urgent},
+    priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
     task::{CopyTask, TaskKind},
 };
 use crate::{
@@ -28,8 +31,7 @@ use crate::{
     },
 };
 
-/// Tasks that one pass keeps; the next one finds the others.
-const TASKS_MAX: usize = 4_096;
+const PAGE_PAUSE: Duration = Duration::from_millis(1);
 /// Disks whose usage differs by less count as equally full.
 const FULLNESS_STEP: u64 = 5;
 
@@ -92,6 +94,7 @@ pub(crate) struct Survey {
     /// When the survey ended, in wall time.
     pub(crate) made_at_ms: u64,
     recently_failed: HashSet<(AssetId, Hash)>,
+    task_limit: TaskLimit,
     /// Assets that keep an old layout because the current one has too few nodes.
     pub(crate) short_of_nodes: u64,
 }
@@ -131,6 +134,20 @@ impl<'a> AssetPlacement<'a> {
         let at = target.and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
         at.filter(|_| self.is_placeable()).unwrap_or(0)
     }
+}
+
+/// The next assets of a scan. It pauses at each full page: scans, copies and the actions of operators share one task,
+/// which cannot be stopped either while it runs.
+pub(crate) async fn asset_page<S: NodeHost>(
+    host: &S,
+    state: &S::State,
+    after: Option<AssetId>,
+) -> Result<Vec<AssetRecord>, TableError> {
+    let page = state.view().assets(after, PAGE_ITEMS_MAX)?;
+    if page.len() == PAGE_ITEMS_MAX as usize {
+        host.sleep(PAGE_PAUSE).await;
+    }
+    Ok(page)
 }
 
 /// Tracks and numbers of all parts of an asset.
@@ -208,11 +225,12 @@ impl Survey {
         context: &PassContext,
         state: &S::State,
         failed: HashSet<(AssetId, Hash)>,
+        task_limit: TaskLimit,
     ) -> Result<Self, TableError> {
-        let mut survey = Self { recently_failed: failed, ..Self::default() };
+        let mut survey = Self { recently_failed: failed, task_limit, ..Self::default() };
         let mut after = None;
         loop {
-            let page = state.view().assets(after, PAGE_ITEMS_MAX)?;
+            let page = asset_page(host, state, after).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.id);
             for asset in &page {
@@ -336,7 +354,7 @@ impl Survey {
             self.waiting_for_space.entry(*node).or_default().add(group.members[*member].bytes.into());
         }
         // a long asset has more tasks than are kept, and is not complete after them
-        let fits = seen.tasks.len() < TASKS_MAX;
+        let fits = seen.tasks.len() < self.task_limit.get();
         seen.can_finish &= full.is_empty() && fits;
         if !writes.is_empty() && fits {
             seen.tasks.push(CopyTask {
@@ -360,7 +378,7 @@ impl Survey {
 
     fn push_task(&mut self, task: CopyTask) {
         self.tasks.push(task);
-        if self.tasks.len() >= 2 * TASKS_MAX {
+        if self.tasks.len() >= 2 * self.task_limit.get() {
             self.keep_most_urgent();
         }
     }
@@ -377,7 +395,7 @@ impl Survey {
             };
             TaskPriority { class, has_failed: failed.contains(&task.key()), weight, asset: task.asset }
         };
-        for task in keep_most_urgent(&mut self.tasks, TASKS_MAX, rank) {
+        for task in keep_most_urgent(&mut self.tasks, self.task_limit.get(), rank) {
             self.placeable_after_tasks.remove(&task.asset);
         }
     }
@@ -429,13 +447,15 @@ mod tests {
     #[test]
     fn asset_with_dropped_tasks_is_not_placeable() {
         let finishing = (0..3).map(|asset| (AssetId(asset), Epoch(2))).collect();
-        let mut survey = Survey { placeable_after_tasks: finishing, ..Survey::default() };
-        for _ in 0..TASKS_MAX {
+        let task_limit = TaskLimit::after(Duration::from_secs(2), 1_000, Duration::from_secs(1));
+        let mut survey = Survey { placeable_after_tasks: finishing, task_limit, ..Survey::default() };
+        for _ in 0..task_limit.get() {
             survey.push_task(task(1, TaskKind::Move, 2, 0));
         }
         survey.push_task(task(0, TaskKind::Move, 2, 50));
         survey.push_task(task(2, TaskKind::Repair, 2, 0));
         survey.keep_most_urgent();
         assert_eq!(survey.placeable_after_tasks, [(AssetId(2), Epoch(2))].into());
+        assert_eq!(survey.tasks.len(), 8_000);
     }
 }

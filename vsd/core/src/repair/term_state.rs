@@ -16,7 +16,7 @@ use vs_core::{
 
 use super::{
     cluster_state::PassContext,
-    priority::{RetryTracker, TaskClass},
+    priority::{RetryTracker, TaskClass, TaskLimit},
     status::{JobProgress, RepairStatus, WorkState},
     survey::{Amount, Survey},
     task::{CopyTask, TaskKind},
@@ -39,6 +39,7 @@ const LINES_MAX: usize = 20;
 pub(crate) struct TermState {
     pub(crate) number: LeaderTerm,
     pub(crate) verified: VerificationCache,
+    pub(crate) task_limit: TaskLimit,
     repair_rate: ThroughputWindow,
     move_rate: ThroughputWindow,
     /// Open jobs that count the tasks of this leader.
@@ -73,6 +74,7 @@ impl TermState {
         Self {
             number: context.term,
             verified: VerificationCache::default(),
+            task_limit: TaskLimit::default(),
             repair_rate: ThroughputWindow::default(),
             move_rate: ThroughputWindow::default(),
             jobs: Vec::new(),

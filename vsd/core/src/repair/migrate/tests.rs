@@ -1,7 +1,15 @@
-use vs_core::{id::AssetId, layout::Scheme, state::NodeState};
+use vs_core::{
+    id::{AssetId, UploadId, VideoId},
+    layout::Scheme,
+    limit::PAGE_ITEMS_MAX,
+    state::NodeState,
+};
 
 use super::*;
-use crate::testing::stage::TestCluster;
+use crate::{
+    meta::{command::UploadBegin, test::begin},
+    testing::stage::TestCluster,
+};
 
 /// A new leader migrates assets for so long.
 fn lead(cluster: &TestCluster, secs: u64) -> Vec<Command> {
@@ -31,6 +39,31 @@ fn failed_migrations_do_not_block_others() {
     assert_eq!(*last, Scheme::Replicate(2));
     assert!(others.iter().all(|scheme| *scheme == Scheme::REPLICATED), "five copies need the node that is gone");
     assert!(started(lead(&cluster, 400), videos[0]) > 1, "they are tried again");
+}
+
+#[test]
+fn a_scan_of_several_pages_pauses_between_them_and_misses_no_asset() {
+    let cluster = TestCluster::of(5);
+    let first = cluster.add_video(1);
+    for n in 1..=u128::from(PAGE_ITEMS_MAX) {
+        let random = n.to_le_bytes();
+        let (upload, video) = (UploadId::from_random(random), VideoId::from_random(random));
+        cluster.run(Command::UploadBegin(UploadBegin { upload, video, ..begin(0) }.into()));
+    }
+    let last = cluster.add_video(2);
+    cluster.set_copies(2, 2);
+    assert_eq!(lead(&cluster, 0), [], "without a pause, a scan cannot be stopped");
+
+    // work appears in the first page while the second one is worked on
+    let leading = cluster.clone();
+    let migrate_both = |leader: std::sync::Arc<Repairer<TestCluster>>| async move {
+        let mut memory = MigrationHistory::default();
+        leader.migrate_one(&mut memory).await.expect("the last one migrates");
+        leading.set_copies(1, 2);
+        leader.migrate_one(&mut memory).await.expect("the first one migrates");
+    };
+    cluster.run_leader(migrate_both, 60);
+    assert_eq!([first, last].map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
 }
 
 fn commits(command: &Command) -> bool {
