@@ -244,6 +244,19 @@ fn logs_and_events_are_followed_across_a_restart() {
 }
 
 #[test]
+fn logs_follow_a_node_that_joins_later() {
+    let mut cluster = Cluster::start(1, &[]);
+    let tools = cluster.tools(0).clone();
+    let mut logs =
+        Watched::start(tools.command("vsctl").args(["logs", "-f", "-o", "jsonl"]), tools.home().join("logs"));
+    logs.await_text(r#""node":"n1","kind""#, 1);
+    let _ = cluster.add();
+    logs.await_text(r#""node":"n2","kind""#, 1);
+    let shown = logs.shown();
+    assert_eq!(shown.lines().collect::<BTreeSet<_>>().len(), shown.lines().count(), "none twice: {shown}");
+}
+
+#[test]
 fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();

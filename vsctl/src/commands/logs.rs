@@ -1,10 +1,10 @@
 //! `vsctl logs` and `vsctl events`: the last lines, and those that follow.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, pin::pin, time::Duration};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use futures::future::join_all;
+use futures::{Stream, StreamExt, future::join_all, stream};
 use vs_client::{
     connect::{Client, FailoverClient},
     json::values::{node_name, timestamp},
@@ -30,6 +30,8 @@ use crate::{
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// How often `logs --follow` looks for nodes that have joined, moved or left.
+const MEMBERS_INTERVAL: Duration = Duration::from_secs(3);
 
 /// Show the last log lines of all nodes, or of one
 #[derive(Args, Debug)]
@@ -106,12 +108,18 @@ impl LineRow {
 /// Where lines come from: the log of a node, or else the events of the cluster.
 struct Source {
     node: Option<u64>,
+    addr: String,
     client: FailoverClient,
     after: Option<u64>,
     is_silent: bool,
 }
 
 impl Source {
+    fn log_of(node: &v1::NodeInfo, after: Option<u64>) -> Self {
+        let (addr, client) = (node.addr.clone(), FailoverClient::new(vec![node.addr.clone()]));
+        Self { node: Some(node.id), addr, client, after, is_silent: false }
+    }
+
     async fn next(&mut self, first_lines: u32, timeout: Duration) -> Result<Vec<LineRow>, Failure> {
         let (node, request) = (
             self.node,
@@ -130,14 +138,22 @@ impl Source {
     }
 }
 
+/// A node that is not listed stays: the list may be older than the last one.
+fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
+    for node in nodes {
+        match sources.iter().position(|source| source.node == Some(node.id)) {
+            Some(at) if node.state == "out" => drop(sources.remove(at)),
+            Some(at) if sources[at].addr != node.addr => sources[at] = Source::log_of(node, sources[at].after),
+            None if node.state != "out" => sources.push(Source::log_of(node, Some(0))),
+            _ => {}
+        }
+    }
+}
+
 pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
-    tail(
-        vec![Source { node: None, client: app.cluster().clone(), after: None, is_silent: false }],
-        &args.tail,
-        app.call_timeout(),
-        app,
-    )
-    .await
+    let source =
+        Source { node: None, addr: String::new(), client: app.cluster().clone(), after: None, is_silent: false };
+    tail(vec![source], stream::pending(), &args.tail, app.call_timeout(), app).await
 }
 
 pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
@@ -146,23 +162,30 @@ pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
         Some(node) => vec![find_node(&all, node)?],
         None => all.iter().filter(|node| node.state != "out").collect(),
     };
-    let source = |node: &v1::NodeInfo| Source {
-        node: Some(node.id),
-        client: FailoverClient::new(vec![node.addr.clone()]),
-        after: None,
-        is_silent: false,
-    };
-    tail(nodes.into_iter().map(source).collect(), &args.tail, PING_TIMEOUT, app).await
+    let members = stream::repeat(()).filter_map(|()| async {
+        tokio::time::sleep(MEMBERS_INTERVAL).await;
+        let mut nodes = fetch_nodes(app).await.ok()?;
+        nodes.retain(|node| args.node.is_none_or(|wanted| wanted.0 == node.id && node.state != "out"));
+        Some(nodes)
+    });
+    tail(nodes.into_iter().map(|node| Source::log_of(node, None)).collect(), members, &args.tail, PING_TIMEOUT, app)
+        .await
 }
 
-async fn tail(mut sources: Vec<Source>, args: &TailArgs, timeout: Duration, app: &App) -> anyhow::Result<Exit> {
+async fn tail(
+    mut sources: Vec<Source>,
+    members: impl Stream<Item = Vec<v1::NodeInfo>>,
+    args: &TailArgs,
+    timeout: Duration,
+    app: &App,
+) -> anyhow::Result<Exit> {
     LINES.check(&app.style)?;
     if args.follow && app.style.is_document() {
         return Err(Failure::new(ErrorCode::Invalid, "one document cannot go on for ever")
             .hint("use `-o jsonl`")
             .into());
     }
-    let mut is_first = true;
+    let (mut is_first, mut members) = (true, pin!(members));
     loop {
         let answers = join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
         let (mut rows, is_hopeless) = (Vec::new(), is_first && answers.iter().all(Result::is_err));
@@ -196,6 +219,8 @@ async fn tail(mut sources: Vec<Source>, args: &TailArgs, timeout: Duration, app:
             return Ok(if sources.iter().any(|source| source.is_silent) { Exit::Partial } else { Exit::Ok });
         }
         is_first = false;
-        tokio::time::sleep(POLL_INTERVAL).await;
+        if let Ok(Some(nodes)) = tokio::time::timeout(POLL_INTERVAL, members.next()).await {
+            update_members(&mut sources, &nodes);
+        }
     }
 }
