@@ -152,6 +152,23 @@ fn a_video_without_its_original_comes_back_with_all_tracks() {
 }
 
 #[test]
+fn a_file_that_never_played_comes_back_and_one_that_did_has_to_play_again() {
+    let [old, new] = [(); 2].map(|()| Node::start(&["media.ffmpeg=false"]));
+    let (tools, file) = (old.tools(), Clip::Short.path());
+    let id = text(&tools.try_upload(&file, &[]).json_lines()[0]["video_id"]).to_owned();
+    assert_run(tools, "create b", 0, &[(&id, "added")]);
+    let restored = tools.at(new.addr());
+    assert_run(&restored, "restore b", 0, &[(&id, "restored")]);
+    assert_eq!(restored.download(&id, &new.work_dir().join("copy.mp4")), sha256(&file));
+
+    let sound = Node::start(&[]);
+    let video = store(&sound, 1, &[]);
+    assert_run(sound.tools(), "create b", 0, &[(&video.id, "added")]);
+    let failed = vsctl(&sound.tools().at(new.addr()), "backup restore b -o jsonl");
+    assert!(failed.code != 0 && failed.json_lines()[0]["status"] == "failed", "{failed}");
+}
+
+#[test]
 fn only_what_is_new_is_copied_and_removed_videos_stay_until_pruned() {
     let node = Node::start(&[]);
     let (tools, kept) = (node.tools(), store(&node, 1, &[]));
