@@ -7,6 +7,7 @@ use vs_tests::{
     media::Clip,
     program::{self, is_safe_text},
     sha256,
+    wait::wait_for,
 };
 
 /// Quotes, spaces, a variable, letters of three scripts, a colour, a line feed, a change of direction, a bell.
@@ -114,8 +115,10 @@ fn completion_offers_safe_titles_and_nothing_without_a_server() {
         let mut command = tools.command("vsctl");
         program::run(command.env("COMPLETE", "fish").args(["--", "vsctl", "show", &video.id[..2]])).ok()
     };
-    let completions = complete(node.tools());
-    assert!(completions.out().contains(&video.id[..8]) && completions.out().contains("Buck"), "{completions}");
+    // a completion gives up on a server that is slow
+    let completions =
+        wait_for("a completion", || Some(complete(node.tools())).filter(|shown| shown.out().contains(&video.id[..8])));
+    assert!(completions.out().contains("Buck"), "{completions}");
     assert!(is_safe_text(&completions.out().replace('\t', " ")), "{completions}");
     let without_server = complete(&node.tools().at("127.0.0.1:9"));
     assert!(without_server.err.is_empty() && !without_server.out().contains(&video.id[..8]), "{without_server}");

@@ -11,7 +11,8 @@ use vs_tests::{
     wait::wait_for,
 };
 
-const VIDEO_BYTES: u64 = 12 << 20;
+/// Plays for 72 s, so that much is left to fetch when a buffer of 30 s is full.
+const VIDEO_BYTES: u64 = 18 << 20;
 
 #[test]
 fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing() {

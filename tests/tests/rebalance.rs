@@ -3,7 +3,7 @@
 
 use std::{
     sync::atomic::{AtomicBool, Ordering},
-    thread,
+    thread::{self, ScopedJoinHandle},
     time::{Duration, Instant},
 };
 
@@ -32,6 +32,9 @@ const VIDEO_BYTES: u64 = 8 << 20;
 const LONG_VIDEO_BYTES: u64 = 12 << 20;
 /// Five changes must be made within this time.
 const CHANGES_TIME_MAX: Duration = Duration::from_secs(60);
+/// What the clients must have done before the moves are allowed to be fast.
+const READS_MIN: u64 = 40;
+const UPLOADS_MIN: u64 = 8;
 
 /// Adds a node to equal ones: it gets its share of each of these videos and of all bytes.
 fn add_equal_node(cluster: &mut Cluster, videos: &[&Video]) {
@@ -122,6 +125,7 @@ fn change_layout_five_times(cluster: &mut Cluster, tools: &Tools, load: &ClientL
     await_change();
     node(&["rm", removed, "--yes", "--no-wait"]);
     await_change();
+    eprintln!("five changes took {:?}", began.elapsed());
     assert!(began.elapsed() < CHANGES_TIME_MAX, "five changes took {:?}", began.elapsed());
     layouts
 }
@@ -155,6 +159,11 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
         let stop = StopOnDrop(&is_stopped);
         let clients = load.start(scope, &tools, &work_dir, &is_stopped);
         let layouts = change_layout_five_times(&mut cluster, &tools, &load, &ids);
+        poll_slowly("enough reads and uploads", || {
+            assert!(!clients.iter().any(ScopedJoinHandle::is_finished), "a read or an upload failed");
+            (load.reads.load(Ordering::SeqCst) >= READS_MIN && load.uploads.load(Ordering::SeqCst) >= UPLOADS_MIN)
+                .then_some(())
+        });
         tools.configure(&[("repair.rate", "1GiB/s")]);
         await_rebalanced(&tools, layouts.last().expect("there is a layout").epoch.0);
         poll_slowly("the node to be removed", || (cluster.state(&ids[3], 0)? == "out").then_some(()));
@@ -164,7 +173,6 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
         layouts
     });
     let (reads, uploads) = (load.reads.load(Ordering::SeqCst), load.uploads.load(Ordering::SeqCst));
-    assert!(reads >= 40 && uploads >= 8, "{reads} reads and {uploads} uploads");
     let (bytes, expected) = (moved_bytes(&cluster) - moved_before, expected_bytes(&tools, &load, &layouts));
     eprintln!("{reads} reads, {uploads} uploads; {bytes} bytes moved, {expected} required");
     assert!(bytes * 100 <= expected * MOVED_PERCENT_MAX, "{bytes} bytes moved, {expected} required");

@@ -208,10 +208,19 @@ async fn completion_offers_ids_and_is_silent_offline() {
         let started = std::time::Instant::now();
         (run_command(command).await, started.elapsed())
     };
-    let (found, _) = complete(&fake.addr, &["vsctl", "show", "8f3c"]).await;
+    // a completion gives up on a server that is slow
+    let mut tries = 0..10;
+    let found = loop {
+        let (found, _) = complete(&fake.addr, &["vsctl", "show", "8f3c"]).await;
+        if !found.stdout.trim().is_empty() || tries.next().is_none() {
+            break found;
+        }
+    };
     assert!(found.stdout.contains(&format!("{BUNNY}\tBig Buck Bunny")), "{found:?}");
     assert!(!found.stdout.contains('\x1b'), "{found:?}");
-    let (nothing, took) = complete("192.0.2.1:1", &["vsctl", "show", "8f3c"]).await;
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
+    let (nothing, took) =
+        complete(&silent.local_addr().expect("it is bound").to_string(), &["vsctl", "show", "8f3c"]).await;
     assert_eq!((nothing.stdout.trim(), nothing.stderr.as_str()), ("", ""));
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
 }

@@ -21,9 +21,11 @@ fn buffer_above_mem_goes_to_disk_if_that_is_writable() {
         let mut command = fake.command(&["--mem", "32MiB", "--speed", "0.25", "--report", "report", VIDEO_ID]);
         let player = Served::start(command.env("TMPDIR", fake.machine.path(folder)));
         player.act("pause");
-        let full = player.wait_for(|status| status["in_flight"] == 0 && number(status, "bytes_fetched") > MEMORY / 2);
-        assert!(number(&full, "held_bytes") <= MEMORY, "{full}");
-        assert_eq!(number(&full, "spilled_bytes") > 10_000_000, is_writable, "{full}");
+        player.wait_for(|status| {
+            assert!(number(status, "held_bytes") <= MEMORY, "{status}");
+            let is_full = status["in_flight"] == 0 && number(status, "bytes_fetched") > MEMORY / 2;
+            is_full && (number(status, "spilled_bytes") > 10_000_000) == is_writable
+        });
         player.control(serde_json::json!({ "action": "speed", "speed": 4 }));
         player.act("resume");
         assert_eq!(player.end().matches("stays within --mem").count(), usize::from(!is_writable));

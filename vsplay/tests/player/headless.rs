@@ -8,7 +8,10 @@ use std::{
 
 use vs_core::{hash::Hash, manifest::TrackKind};
 
-use crate::fake::{FakeCluster, Fault, TrackData, VIDEO_ID};
+use crate::{
+    fake::{FakeCluster, Fault, TrackData, VIDEO_ID},
+    machine::wait_until,
+};
 
 fn video() -> Vec<TrackData> {
     vec![
@@ -159,7 +162,8 @@ fn start_without_data_times_out() {
 
 #[test]
 fn bandwidth_a_fifth_above_the_bitrate_is_enough() {
-    let fake = FakeCluster::start(small_video(), 1);
+    let mut fake = FakeCluster::start(small_video(), 1);
+    let _alone = fake.machine.alone();
     fake.nodes[0].rate.store(120_000, Ordering::Relaxed);
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("report.json");
@@ -172,12 +176,21 @@ fn bandwidth_a_fifth_above_the_bitrate_is_enough() {
     assert!(began.elapsed() < Duration::from_secs(19), "starts before everything is fetched: {:?}", began.elapsed());
 }
 
+/// Waits until the player that writes its status to this file has played half a second.
+fn await_played(fake: &FakeCluster, file: &str) {
+    let position_ms = |line: &str| serde_json::from_str::<serde_json::Value>(line).ok()?["position_ms"].as_u64();
+    wait_until(|| {
+        fake.machine.read(file).lines().any(|line| position_ms(line) > Some(500)).then_some(()).ok_or("not playing")
+    });
+}
+
 #[test]
 fn real_time_playback_survives_a_metadata_outage() {
-    let fake = FakeCluster::start(small_video(), 1);
+    let mut fake = FakeCluster::start(small_video(), 1);
+    let _alone = fake.machine.alone();
     let began = Instant::now();
-    let child = fake.command(&["--headless", VIDEO_ID]).spawn().expect("vsplay runs");
-    std::thread::sleep(Duration::from_secs(1));
+    let child = fake.command(&["--headless", "--status-json", "status", VIDEO_ID]).spawn().expect("vsplay runs");
+    await_played(&fake, "status");
     fake.metadata_up.store(false, Ordering::Relaxed);
     assert!(child.wait_with_output().expect("ends").status.success());
     assert!((10..12).contains(&began.elapsed().as_secs()), "{:?}", began.elapsed());
@@ -228,9 +241,9 @@ fn signals_have_exit_codes_and_write_the_report() {
     for (signal, code) in [(nix::sys::signal::Signal::SIGINT, 130), (nix::sys::signal::Signal::SIGTERM, 143)] {
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("report.json");
-        let args = ["--headless", "--report", path.to_str().expect("text"), VIDEO_ID];
+        let args = ["--headless", "--report", path.to_str().expect("text"), "--status-json", signal.as_str(), VIDEO_ID];
         let mut child = fake.command(&args).spawn().expect("vsplay runs");
-        std::thread::sleep(Duration::from_millis(1500));
+        await_played(&fake, signal.as_str());
         let id = nix::unistd::Pid::from_raw(i32::try_from(child.id()).expect("small"));
         nix::sys::signal::kill(id, signal).expect("alive");
         assert_eq!(child.wait().expect("ends").code(), Some(code));
