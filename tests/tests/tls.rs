@@ -10,6 +10,7 @@ use std::{
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
     thread,
+    time::Duration,
 };
 
 use rustls::{
@@ -107,12 +108,18 @@ fn one_address_cannot_take_all_connections() {
     let addr = library.node.addr();
     let answers = || http::get(addr, "/readyz").is_some();
     wait_for("an answer", || answers().then_some(()));
-    // earlier connections may still be closing, so the number is not exact
+    // while earlier connections are closing, some of these are refused
     let mut silent = Vec::new();
     while answers() {
         assert!(silent.len() < 4 * LIMIT, "there is no limit");
         silent.push(TcpStream::connect(addr).expect("the kernel accepts it"));
     }
+    let is_open = |stream: &&TcpStream| {
+        stream.set_read_timeout(Some(Duration::from_millis(100))).expect("it is not zero");
+        stream.peek(&mut [0]).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
+    };
+    let open = silent.iter().filter(is_open).count();
+    assert!(open <= LIMIT, "{open} connections are open");
     drop(silent);
     wait_for("a free connection", || answers().then_some(()));
 }

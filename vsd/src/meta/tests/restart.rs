@@ -44,7 +44,7 @@ async fn nothing_is_lost_by_snapshots_and_purges() {
         }
         let before = applied(&meta);
         snapshot(&meta).await;
-        tokio::time::timeout(Duration::from_secs(60), async {
+        tokio::time::timeout(Duration::from_secs(5), async {
             while purged(&meta) < Some(before - 20) {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
