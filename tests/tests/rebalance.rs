@@ -125,7 +125,6 @@ fn change_layout_five_times(cluster: &mut Cluster, tools: &Tools, load: &ClientL
     await_change();
     node(&["rm", removed, "--yes", "--no-wait"]);
     await_change();
-    eprintln!("five changes took {:?}", began.elapsed());
     assert!(began.elapsed() < CHANGES_TIME_MAX, "five changes took {:?}", began.elapsed());
     layouts
 }

@@ -347,8 +347,7 @@ fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authorit
     log_in(&rescuer, &library.node.vsd(&["admin-token"]).ok().out()).ok().says(&["logged in as admin"]);
     assert_eq!(rescuer.items(&["user", "ls"]).len(), 2);
     let file = admin.home().join("admin.token");
-    let mut to_file = program::bare(program::path("vsd"));
-    to_file.args(["admin-token", "--listen", library.node.addr(), "--data-dir"]).arg(library.node.data_dir());
+    let mut to_file = library.node.vsd_command(&["admin-token"]);
     assert!(to_file.stdout(fs::File::create(&file).expect("it is created")).status().expect("vsd runs").success());
     assert_eq!(fs::metadata(&file).expect("the file exists").permissions().mode() & 0o777, 0o600);
 

@@ -219,7 +219,8 @@ impl Node {
         self.program = program;
     }
 
-    fn vsd_command(&self, args: &[&str]) -> Command {
+    #[must_use]
+    pub fn vsd_command(&self, args: &[&str]) -> Command {
         let mut line = self.wrapper.iter().map(PathBuf::from).chain([self.program.clone()]);
         let mut command = program::bare(line.next().expect("the line has a program"));
         command.args(line).args(args).args(["--listen", self.addr(), "--data-dir"]).arg(self.data_dir());

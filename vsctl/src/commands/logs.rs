@@ -108,7 +108,6 @@ impl LineRow {
 /// Where lines come from: the log of a node, or else the events of the cluster.
 struct Source {
     node: Option<u64>,
-    addr: String,
     client: FailoverClient,
     after: Option<u64>,
     is_silent: bool,
@@ -116,8 +115,7 @@ struct Source {
 
 impl Source {
     fn log_of(node: &v1::NodeInfo, after: Option<u64>) -> Self {
-        let (addr, client) = (node.addr.clone(), FailoverClient::new(vec![node.addr.clone()]));
-        Self { node: Some(node.id), addr, client, after, is_silent: false }
+        Self { node: Some(node.id), client: FailoverClient::new(vec![node.addr.clone()]), after, is_silent: false }
     }
 
     async fn next(&mut self, first_lines: u32, timeout: Duration) -> Result<Vec<LineRow>, Failure> {
@@ -143,7 +141,9 @@ fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
     for node in nodes {
         match sources.iter().position(|source| source.node == Some(node.id)) {
             Some(at) if node.state == "out" => drop(sources.remove(at)),
-            Some(at) if sources[at].addr != node.addr => sources[at] = Source::log_of(node, sources[at].after),
+            Some(at) if !sources[at].client.endpoints().contains(&node.addr) => {
+                sources[at] = Source::log_of(node, sources[at].after)
+            }
             None if node.state != "out" => sources.push(Source::log_of(node, Some(0))),
             _ => {}
         }
@@ -151,8 +151,7 @@ fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
 }
 
 pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
-    let source =
-        Source { node: None, addr: String::new(), client: app.cluster().clone(), after: None, is_silent: false };
+    let source = Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
     tail(vec![source], stream::pending(), &args.tail, app.call_timeout(), app).await
 }
 
