@@ -13,7 +13,8 @@ use crate::{
     clock::Phase,
     event::{BufferKey, ChunkIndex, Effect, EndReason, Event, Generation, LogMessage},
     placement::Placement,
-    settings::{MEMORY_BYTES_MIN, SPEEDS},
+    settings::{MEMORY_BYTES_MIN, SPEEDS, STEP_WAIT_MAX},
+    state::PlacementReload,
     timeline::Cursor,
 };
 
@@ -27,6 +28,8 @@ impl Player {
         if self.phase() == Phase::Ended {
             return;
         }
+
+        self.discount_own_pause(now);
         self.throughput.advance(now, !self.fetches.is_empty());
         self.nodes.advance(now);
         if self.settings.real_time && self.clock.advance(now, self.bounds()) {
@@ -40,6 +43,23 @@ impl Player {
         }
         if self.phase() != Phase::Ended {
             self.update(now, effects);
+        }
+    }
+
+    /// While this process is suspended or gets no processor time, the answers of nodes wait unread in its sockets. That
+    /// time must not count against the nodes, or a busy machine would cancel every fetch just before it reads it.
+    fn discount_own_pause(&mut self, now: Duration) {
+        let Some(last_step) = self.last_step.replace(now) else { return };
+        let pause = now.saturating_sub(last_step).saturating_sub(STEP_WAIT_MAX);
+
+        for fetch in self.fetches.values_mut() {
+            fetch.last_progress += pause;
+        }
+
+        // A reload that found nothing is compared with the last progress, so the two move together.
+        self.last_progress += pause;
+        if let PlacementReload::NothingNewer(at) = &mut self.placement_reload {
+            *at += pause;
         }
     }
 

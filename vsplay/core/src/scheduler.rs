@@ -233,6 +233,10 @@ impl Player {
             (false, true) => STALL_TIMEOUT_LOW_BUFFER,
             (false, false) => STALL_TIMEOUT,
         };
+
+        // When every node has failed, all of them or the network may be slow, and the same timeout would fail again.
+        let rounds = self.attempts(fetch.at).rounds;
+        let timeout = timeout.saturating_mul(1 << rounds.min(8)).min(STALL_TIMEOUT_LAST_NODE);
         now.saturating_sub(fetch.last_progress) >= timeout
     }
 

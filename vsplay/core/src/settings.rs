@@ -80,7 +80,7 @@ pub const CONCURRENCY_MAX: usize = 64;
 /// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the buffer is low.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 pub const STALL_TIMEOUT_LOW_BUFFER: Duration = Duration::from_millis(600);
-/// The same when no other node is left.
+/// The same when no other node is left. The shorter timeouts double up to this with each round in which all nodes fail.
 pub const STALL_TIMEOUT_LAST_NODE: Duration = Duration::from_secs(5);
 pub const PING_TIMEOUT: Duration = Duration::from_secs(2);
 /// A node is excluded when half of this many latest requests failed, or when it answers no ping for this long.
@@ -94,5 +94,8 @@ pub const RETRY_BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// Manifest parts fetched at a time, and the wait before a failed one is tried again.
 pub const PARTS_IN_FLIGHT_MAX: usize = 4;
 pub const PART_RETRY_WAIT: Duration = Duration::from_secs(1);
+/// Longest time between two steps that counts as waiting for nodes. Steps come several times as often while the process
+/// runs.
+pub const STEP_WAIT_MAX: Duration = Duration::from_millis(250);
 /// Longest time that one step plays: while the process itself was stopped, nothing was played.
 pub const STEP_MAX: Duration = Duration::from_secs(1);

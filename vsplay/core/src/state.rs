@@ -52,6 +52,8 @@ pub struct Player {
     pub(crate) parts: PartQueue,
     /// When something useful last happened; timeouts are measured from here.
     pub(crate) last_progress: Duration,
+    /// None before the first step.
+    pub(crate) last_step: Option<Duration>,
     pub(crate) placement_reload: PlacementReload,
 
     pub(crate) is_view_counted: bool,
@@ -87,6 +89,7 @@ impl Player {
             generation: 0,
             parts: PartQueue::default(),
             last_progress: Duration::ZERO,
+            last_step: None,
             placement_reload: PlacementReload::default(),
 
             is_view_counted: false,

@@ -133,3 +133,28 @@ fn hedges_cost_at_most_five_percent_however_often_they_would_help() {
         assert!((film * 102..=film * 105).contains(&(report.bytes_fetched * 100)), "{scheme:?} {film} {report:?}");
     }
 }
+
+#[test]
+fn nodes_that_are_all_slow_to_answer_are_waited_for() {
+    // As with disks that have to spin up: no node sends a byte before a stalled fetch is given up.
+    let mut sim = striped(PlayerSettings::default(), 6);
+    sim.nodes.values_mut().for_each(|node| node.latency = s(2));
+
+    sim.complete();
+    assert!(sim.fed_all());
+}
+
+#[test]
+fn a_player_that_did_not_run_blames_no_node() {
+    let mut sim = striped(PlayerSettings::default(), 5);
+    sim.nodes.values_mut().for_each(|node| node.latency = s(1) / 5);
+    sim.run(s(1) / 10);
+    assert!(!sim.asked.is_empty(), "fetches are in flight");
+
+    // Its process is suspended, or gets no processor time, for longer than any of its timeouts.
+    sim.now += s(60);
+    sim.send(Event::Tick);
+
+    assert_eq!((&sim.ended, sim.cancelled), (&None, 0));
+    assert_eq!(sim.complete().failovers, 0);
+}
