@@ -191,6 +191,48 @@ fn nodes_fill_evenly_where_the_target_cannot_be_reached() {
     assert!(usage.values().all(|usage| usage.fill_ppm() <= Some(FULL_PPM + SLACK)), "{rested:?} {usage:?}");
 }
 
+/// Whether every lower weight for a node would do more harm than good. That happens where the nodes with space have tiny
+/// weights by their operator's choice: they then get no more than an overfull node does, whose weight cannot go below 1.
+fn is_trapped(full: NodeId, nodes: &[LayoutNode], totals: &[u64], widths: &BTreeMap<usize, u64>, limit: u64) -> bool {
+    let fills = |nodes: &[LayoutNode]| -> BTreeMap<NodeId, u64> {
+        let usage = filled(nodes, totals, widths);
+        usage.into_iter().map(|(id, usage)| (id, usage.fill_ppm().expect("it has disks"))).collect()
+    };
+    let before = fills(nodes);
+    let at_least_weight: Vec<_> = nodes.iter().filter(|node| node.weight_milli == 1).map(|node| node.id).collect();
+
+    let at = nodes.iter().position(|node| node.id == full).expect("it is one of the nodes");
+    let is_no_better = |weight_milli: u32| {
+        let mut lowered = nodes.to_vec();
+        lowered[at].weight_milli = weight_milli;
+        let after = fills(&lowered);
+
+        let relief = before[&full].saturating_sub(after[&full].max(limit));
+        let harm: u64 = at_least_weight.iter().map(|id| after[id].saturating_sub(before[id].max(limit))).sum();
+        // As in the planner, what is far above the limit counts twice.
+        relief <= 2 * harm + RELIEF_MIN_PPM
+    };
+    !at_least_weight.is_empty() && (1..nodes[at].weight_milli).all(is_no_better)
+}
+
+#[test]
+fn a_full_node_keeps_its_weight_where_its_data_would_go_to_a_fuller_one() {
+    // Stripes alone overfill n2, and n3 has space but is meant to get next to nothing.
+    let chosen = [node(1, 1_000), node(2, 1_000), node(3, 1)];
+    let totals = [273, 100, 170].map(|total| total * GIB);
+    let widths = BTreeMap::from([(1, 157 * GIB), (3, 315 * GIB)]);
+
+    let rested = epochs(&chosen, &chosen, &totals, &widths).pop().expect("n2 is lowered");
+    assert!(rested[0] > 32 && rested[1..] == [1, 1], "{rested:?}");
+
+    let nodes: Vec<_> = (1..).zip(rested).map(|(id, weight)| node(id, weight)).collect();
+    assert!(is_trapped(NodeId(1), &nodes, &totals, &widths, 920_000));
+
+    let with_room = [nodes[0].clone(), nodes[1].clone(), node(3, 100)];
+    let more_copies = BTreeMap::from([(1, 180 * GIB), (3, 315 * GIB)]);
+    assert!(!is_trapped(NodeId(1), &with_room, &totals, &more_copies, 920_000));
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
 
@@ -244,7 +286,9 @@ proptest! {
                 let limit = FULL_PPM.max(percent * 10_000 + MARGIN_PPM);
                 for node in now.iter().filter(|node| accepts_chunks(node) && node.weight_milli > 32) {
                     let [fill, least] = [&usage, &least].map(|of| of[&node.id].fill_ppm().expect("it has disks"));
-                    prop_assert!(fill <= limit.max(least) + SLACK, "{} is full: {fill}", node.id);
+                    let is_low_enough = fill <= limit.max(least) + SLACK;
+                    let is_at_rest = is_low_enough || is_trapped(node.id, &now, &totals, &widths, limit);
+                    prop_assert!(is_at_rest, "{} is full: {fill}", node.id);
                 }
             }
         }
