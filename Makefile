@@ -4,6 +4,8 @@
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make test                   everything CI runs
+#   make test ONLY=moves::      the tests that have these words in their names
+#   make check                  format, lints, and the tests that start no cluster
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
 #   make browsers               Chromium, ffplay and mpv against the gateway: all real media, a 5 GB upload
@@ -21,13 +23,15 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed test browsers lint fix long sim mutants coverage model fuzz nightly bench need need-players build clean
+.PHONY: deb packages check-config release help demo install mixed test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-tests build test-build clean
 
-# RocksDB is compiled once for this user (.dev/rocksdb.sh) and shared by every target; without it cargo compiles it as usual.
+# Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
+# build folder get the static one, so that they need nothing from the cache when they run.
 CARGO = . .dev/env.sh && cargo
+RELEASE_CARGO = export VS_ROCKSDB=source && $(CARGO)
+RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
+BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
-SIM_TESTS = test --package vs-sim --profile sim --features mutants --quiet
-CLIPPY = clippy --workspace --all-targets -- -D warnings
 
 help:
 	@sed -n '/^# *make/s/^# *//p' Makefile
@@ -35,12 +39,16 @@ help:
 need:
 	@.dev/need.sh
 
-need-players: need
-	@.dev/need.sh players
+need-tests: need
+	@.dev/need.sh tests
 
 # the three programs, and nothing that only tests need
 build: need
 	@$(CARGO) build --package vsd --package vsctl --package vsplay --bins
+
+# the programs as tests run them, and the tests
+test-build: need
+	@$(CARGO) build --workspace --exclude vs-sim --profile test --bins --tests
 
 demo: build
 	@.dev/demo.sh "$(FILE)"
@@ -49,7 +57,7 @@ PREFIX ?= /usr/local
 SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)
 
 release: need
-	@$(CARGO) build --release --package vsd --package vsctl --package vsplay --bins
+	@$(RELEASE_CARGO) build --release --package vsd --package vsctl --package vsplay --bins
 
 deb: release
 	@cargo deb --version >/dev/null 2>&1 || cargo install --locked cargo-deb
@@ -66,36 +74,31 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
 
-# The simulator's tests run optimised, in the build that `cargo sim` uses. That and clippy compile while other tests wait.
-test: need-players
-	@$(CARGO) build --workspace --exclude vs-sim --bins --tests
-	@. .dev/env.sh; { chrt --idle 0 cargo $(SIM_TESTS) --no-run; chrt --idle 0 cargo $(CLIPPY); } >/dev/null 2>&1 & \
-	  cargo test --workspace --exclude vs-sim --quiet --no-fail-fast && $(BROWSER_TESTS) && wait
-	@$(CARGO) $(SIM_TESTS)
-	@$(CARGO) sim --mutant common --seeds 0..200
-	@$(MAKE) --no-print-directory lint
+# The lints come first, so that the last line counts the tests. tests/runner/README.md has the flags for ARGS.
+test: need-tests $(if $(ONLY),,lint)
+	@$(RUN_TESTS) $(ARGS) $(ONLY)
 
-browsers: need-players build
+check: need lint
+	@$(RUN_TESTS) --quick $(ARGS) $(ONLY)
+
+browsers: need-tests test-build
 	@VS_BROWSERS=all $(BROWSER_TESTS)
 
 lint: need
 	@$(CARGO) fmt --all --check
-	@$(CARGO) $(CLIPPY)
+	@$(CARGO) clippy --workspace --all-targets -- -D warnings
 
 fix: need
 	@$(CARGO) fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
-	@VS_FIX=1; export VS_FIX; $(CARGO) test --quiet --package vs-wire --test codegen && $(CARGO) test --quiet --package vs-tests --test drift --test fuzz
+	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vs-tests::repository::drift:: vs-tests::formats::
 
-long: build
-	@$(CARGO) test --package vs-tests --test long --test media -- --ignored --nocapture
-	@$(CARGO) test --package vs-tests --test interrupted -- --ignored --nocapture --test-threads 1
-	@$(CARGO) test --package vs-tests --test lab -- --ignored --nocapture --test-threads 1
-	@$(CARGO) test --package vs-tests --test histories -- --ignored --nocapture --test-threads 1
+long: test-build
+	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after
 
-mixed: build
+mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh 1c6f023) && \
-	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) test --package vs-tests --test mixed_builds
+	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)
@@ -113,13 +116,13 @@ nightly: need
 	@.dev/nightly.sh --minutes $(or $(MINUTES),60)
 
 fuzz: need
-	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) test --package vs-tests --test fuzz -- --nocapture
+	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
 
 # redundancy, gateway and player are measured with the programs that people use
 bench: need
-	@$(if $(filter redundancy gateway player,$(or $(BENCH),redundancy)),$(CARGO) build --release --package vsctl --package vsplay --bins)
+	@$(if $(filter redundancy gateway player,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
 	@for bench in $(or $(BENCH),store cluster redundancy gateway player); do \
-	  $(CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
+	  $(RELEASE_CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done
 

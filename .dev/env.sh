@@ -1,5 +1,11 @@
-# Sourced before cargo: points it to the RocksDB that .dev/rocksdb.sh built, if that works on this machine.
-if [ -z "${ROCKSDB_LIB_DIR:-}" ] && rocksdb_dir=$(.dev/rocksdb.sh); then
-  export ROCKSDB_LIB_DIR="$rocksdb_dir" ROCKSDB_STATIC=1
+# Source this before cargo: it points cargo to a RocksDB library, so that cargo does not compile one for each profile.
+#
+# It gets the library from .dev/rocksdb.sh, unless ROCKSDB_LIB_DIR already names one of yours. If that fails, so does
+# this file. With VS_ROCKSDB=source the library is always the static one, which installed programs need.
+if [ -z "${ROCKSDB_LIB_DIR:-}" ] || { [ "${VS_ROCKSDB:-}" = source ] && [ -z "${ROCKSDB_STATIC:-}" ]; }; then
+  ROCKSDB_LIB_DIR=$(.dev/rocksdb.sh) || return 1
+  export ROCKSDB_LIB_DIR
+  if [ ! -e "$ROCKSDB_LIB_DIR/librocksdb.so" ]; then
+    export ROCKSDB_STATIC=1
+  fi
 fi
-[ -d target/debug/deps ] || [ -n "${CARGO_TARGET_DIR:-}" ] || echo "first build: about 10 minutes on 2 cores" >&2

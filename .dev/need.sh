@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
-# With `players`, also those of tests/browser and of the sound and mpv tests of vsplay.
+# With `tests`, also what the tests need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
 packages=()
+optional=()
 command -v g++ >/dev/null || packages+=(g++)
 # libclang-cpp is another library
 compgen -G '/usr/lib/llvm-*/lib/libclang[.-][s0-9]*' >/dev/null || compgen -G '/usr/lib/*/libclang[.-][s0-9]*' >/dev/null || packages+=(libclang-dev)
 command -v ffmpeg >/dev/null && command -v ffprobe >/dev/null || packages+=(ffmpeg)
 command -v curl >/dev/null || packages+=(curl)
 command -v prlimit >/dev/null || packages+=(util-linux)
-if [ "${1:-}" = players ]; then
+if [ "${1:-}" = tests ]; then
   command -v chromium >/dev/null || command -v chromium-browser >/dev/null || packages+=(chromium)
   command -v ffplay >/dev/null || packages+=(ffmpeg)
   command -v mpv >/dev/null || packages+=(mpv)
@@ -18,20 +19,31 @@ if [ "${1:-}" = players ]; then
   command -v parec >/dev/null || packages+=(pulseaudio-utils)
   command -v node >/dev/null || packages+=(nodejs)
   command -v npm >/dev/null || packages+=(npm)
+
+  command -v faketime >/dev/null || optional+=(faketime)
+  command -v zsh >/dev/null || optional+=(zsh)
+  command -v fish >/dev/null || optional+=(fish)
+  [ -x /sbin/mkfs.btrfs ] || optional+=(btrfs-progs)
 fi
 
-if [ ${#packages[@]} -gt 0 ]; then
-  sudo=()
-  [ "$(id -u)" = 0 ] || sudo=(sudo)
-  if command -v apt-get >/dev/null && { [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null; }; then
-    echo "installing ${packages[*]} …" >&2
-    "${sudo[@]}" apt-get update -qq
-    DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
-  else
-    echo "missing: ${packages[*]}. Install them with:" >&2
-    echo "  sudo apt-get update && sudo apt-get install ${packages[*]}" >&2
-    exit 1
-  fi
+# Fails if this user may not install packages, or if installing fails.
+install() {
+  local sudo=()
+  [ "$(id -u)" = 0 ] || sudo=(sudo -n)
+  command -v apt-get >/dev/null && "${sudo[@]}" true 2>/dev/null || return 1
+
+  echo "installing $* …" >&2
+  "${sudo[@]}" apt-get update -qq &&
+    "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+if [ ${#packages[@]} -gt 0 ] && ! install "${packages[@]}"; then
+  echo "missing: ${packages[*]}. Install them with:" >&2
+  echo "  sudo apt-get update && sudo apt-get install ${packages[*]}" >&2
+  exit 1
+fi
+if [ ${#optional[@]} -gt 0 ] && ! install "${optional[@]}"; then
+  echo "some tests will be skipped. To run them: sudo apt-get update && sudo apt-get install ${optional[*]}" >&2
 fi
 
 if ! command -v cargo >/dev/null; then
@@ -40,7 +52,7 @@ if ! command -v cargo >/dev/null; then
   exit 1
 fi
 
-if [ "${1:-}" = players ]; then
+if [ "${1:-}" = tests ]; then
   if ! printf 'v18.19\n%s\n' "$(node --version)" | sort --version-sort --check=quiet; then
     echo "missing: Node.js 18.19 or later. Install it from https://nodejs.org" >&2
     exit 1

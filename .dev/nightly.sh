@@ -20,10 +20,11 @@ cd "$(dirname "$0")/.."
 dir=$(realpath -m -- "${dir:-${CARGO_TARGET_DIR:-target}/nightly}")
 mkdir -p -- "$dir"
 . .dev/env.sh
-cargo build --quiet --workspace --bins --tests
+cargo build --quiet --workspace --exclude vs-sim --profile test --bins --tests
+black_box=(cargo test --quiet --workspace --exclude vs-sim --test black-box --)
 
 # Decoders are fuzzed in parallel and share the time budget.
-decoders=$(cargo test --quiet --package vs-tests --test fuzz -- --list 2>/dev/null | grep -c ': test$')
+decoders=$("${black_box[@]}" formats::fuzz:: --list 2>/dev/null | grep -c ': test$')
 share() { awk -v minutes="$minutes" -v all="$decoders" -v cores="$(nproc)" 'BEGIN { print minutes * (cores < all ? cores / all : 1) }'; }
 
 names=() states=() seconds=() repeats=()
@@ -40,8 +41,8 @@ part simulator cargo sim --minutes "$minutes" --from "$(date -u +%Y%m%d)00000"
 part properties env PROPTEST_RNG_SEED="$(date -u +%Y%m%d)" cargo test --quiet --package vs-core --package vsd-core --package vsplay-core
 part mutants cargo sim --mutant all --seeds 0..3000
 part model cargo model -- --minutes "$minutes"
-part histories env VS_HISTORY_MINUTES="$minutes" cargo test --quiet --package vs-tests --test histories -- --ignored --nocapture one_history_after
-part fuzzers env VS_FUZZ_MINUTES="$(share)" cargo test --quiet --package vs-tests --test fuzz -- --nocapture
+part histories env VS_HISTORY_MINUTES="$minutes" "${black_box[@]}" --ignored --nocapture one_history_after
+part fuzzers env VS_FUZZ_MINUTES="$(share)" "${black_box[@]}" --nocapture formats::fuzz::
 
 failed=0
 {

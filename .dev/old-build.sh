@@ -2,15 +2,17 @@
 # Builds vsd and vsctl of an earlier commit, and prints the folder that holds them: .dev/old-build.sh COMMIT
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# Earlier builds do not choose a codec, and would compress their tables if RocksDB had one. Releases never did.
+export VS_ROCKSDB=source
 . .dev/env.sh
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 old="$target/old-$1"
 if [ ! -x "$old/vsctl" ]; then
   mkdir -p "$old/src"
   git archive "$1" | tar -x -C "$old/src"
-  # today's profiles compile much faster
+  # today's dev profile compiles much faster
   sed -i '/^\[profile/,$d' "$old/src/Cargo.toml"
-  sed -n '/^\[profile/,$p' Cargo.toml >> "$old/src/Cargo.toml"
+  sed -n '/^\[profile/,${/^\[profile.test\]/q;p}' Cargo.toml >> "$old/src/Cargo.toml"
   cargo build --manifest-path "$old/src/Cargo.toml" --target-dir "$old/target" --package vsd --package vsctl --bins >&2
   cp "$old/target/debug/vsd" "$old/target/debug/vsctl" "$old"
 fi

@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" = 0 ] || { echo "this needs root: sudo -E make packages" >&2; exit 1; }
 command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || apt-get install -y -qq debootstrap systemd-container
+export VS_ROCKSDB=source
 . .dev/env.sh
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 base="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/debian"

@@ -1,70 +1,106 @@
 #!/usr/bin/env bash
-# Builds librocksdb.a once for this user and prints the folder that holds it.
+# Prints the folder of a RocksDB library of the version that Cargo.lock binds. Sourcing .dev/env.sh calls it.
 #
-# The stock build compiles RocksDB's 343 files separately for every cargo profile, and mostly parses the same headers.
-# This unity build joins the sources of librocksdb-sys into a few translation units, with the crate's defines: a third
-# of the work, and one library for all profiles. It is cached per user, crate version and compiler version. On failure
-# the script prints no path and exits with 1, and cargo falls back to the stock build.
+#   .dev/rocksdb.sh            the library that is quickest to get, for programs that stay in the build folder
+#   .dev/rocksdb.sh --static   librocksdb.a, compiled from source, for programs that are installed or packaged
+#
+# The quickest library is the first of these that works: one that an earlier run has fetched or compiled, one that
+# pkg-config finds, conda-forge's if micromamba is installed, and one that is compiled now. VS_ROCKSDB=source is the
+# same as --static. If there is none, the script prints no folder and exits with 1.
 set -euo pipefail
-jobs=$(nproc 2>/dev/null || echo 2)
-groups=16
-
-say() { printf '%s\n' "$*" >&2; }
-
-[ "$(uname -s)" = Linux ] || { say "rocksdb: the unity build is for Linux"; exit 1; }
 cd "$(dirname "$0")/.."
-version=$(sed -n '/^name = "librocksdb-sys"$/{n;s/^version = "\(.*\)"$/\1/p}' Cargo.lock)
-[ -n "$version" ] || { say "rocksdb: Cargo.lock names no librocksdb-sys"; exit 1; }
-compiler=$(${CXX:-g++} -dumpfullversion 2>/dev/null) || { say "rocksdb: no C++ compiler"; exit 1; }
-out="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/rocksdb-$version-$(uname -m)-gcc$compiler"
-if [ -f "$out/librocksdb.a" ]; then echo "$out"; exit 0; fi
-# a lock serializes concurrent builds
-mkdir -p "$out"
-exec 9> "$out/lock"
-flock 9
-if [ -f "$out/librocksdb.a" ]; then echo "$out"; exit 0; fi
 
-cargo fetch --locked >&2
-src=$(find "${CARGO_HOME:-$HOME/.cargo}/registry/src" -maxdepth 2 -type d -name "librocksdb-sys-$version" | head -n 1)
-[ -f "$src/rocksdb_lib_sources.txt" ] || { say "rocksdb: the sources of librocksdb-sys $version were not found"; exit 1; }
+say() { printf 'rocksdb: %s\n' "$*" >&2; }
+fail() { say "$@"; exit 1; }
 
-flags=(-std=c++20 -O2 -w -fPIC -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION -DOS_LINUX
-  -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT -DROCKSDB_AUXV_GETAUXVAL_PRESENT
-  -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT
-  "-I$src/rocksdb/include" "-I$src/rocksdb" "-I$src")
-case $(uname -m) in
-  x86_64) flags+=(-msse4.2 -mpclmul) ;;
-  aarch64) flags+=(-march=armv8-a+crc+crypto) ;;
+case ${1:-} in
+  '') wants_static=false ;;
+  --static) wants_static=true ;;
+  *) fail "unknown argument '$1'; the only one is --static" ;;
+esac
+case ${VS_ROCKSDB:-} in
+  '') ;;
+  source) wants_static=true ;;
+  *) fail "VS_ROCKSDB is '$VS_ROCKSDB'; unset it, or set it to 'source'" ;;
 esac
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-say "rocksdb: compiling version $version once, on $jobs cores (about 6 CPU-minutes) …"
+[ "$(uname -s)" = Linux ] || fail "this script is for Linux"
 
-# Joins the files named in list $1 and compiles them; files whose private names clash are split until they do not.
-compile() {
-  local list=$1 n
-  sed "s|.*|#include \"&\"|" "$list" > "$list.cc"
-  if ${CXX:-g++} "${flags[@]}" -c "$list.cc" -o "$list.o" 2> "$list.err"; then return 0; fi
-  n=$(wc -l < "$list")
-  if [ "$n" -le 1 ]; then cat "$list.err" >&2; return 1; fi
-  [ -z "${ROCKSDB_VERBOSE:-}" ] || { say "split $n: $(grep -m1 error: "$list.err")"; }
-  split -n l/2 "$list" "$list-"
-  compile "$list-aa" && compile "$list-ab"
+# The crate's version is like 0.19.0+11.8.1, and the part after the plus is RocksDB's.
+crate_version=$(sed -n '/^name = "librocksdb-sys"$/{n;s/^version = "\(.*\)"$/\1/p}' Cargo.lock)
+[ -n "$crate_version" ] || fail "Cargo.lock names no librocksdb-sys"
+version=${crate_version#*+}
+
+compiler=$(${CXX:-g++} -dumpfullversion 2>/dev/null) || fail "there is no C++ compiler; install g++"
+cache="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack"
+compiled="$cache/rocksdb-$crate_version-$(uname -m)-gcc$compiler"
+fetched="$cache/rocksdb-$version-$(uname -m)-conda"
+
+# Whether a program links with the shared library in this folder and starts. The library may need a newer C library
+# than this machine has.
+works() {
+  local folder=$1 scratch status=0
+  scratch=$(mktemp -d)
+  echo 'extern "C" void* rocksdb_options_create(); int main() { return !rocksdb_options_create(); }' >"$scratch/probe.cc"
+  { ${CXX:-g++} "$scratch/probe.cc" -o "$scratch/probe" "-L$folder" "-Wl,-rpath,$folder" -lrocksdb && "$scratch/probe"; } \
+    >/dev/null 2>&1 || status=1
+  rm -rf "$scratch"
+  return "$status"
 }
 
-# Files that share private names go to different units; the rest is distributed round-robin.
-{ grep -v '^util/build_version.cc$' "$src/rocksdb_lib_sources.txt" | sed "s|^|$src/rocksdb/|"; echo; echo "$src/build_version.cc"; } \
-  | sed '/^$/d' > "$work/all"
-split -n "r/$groups" -d "$work/all" "$work/unit"
-pids=()
-export CXX
-for list in "$work"/unit??; do
-  while [ "$(jobs -rp | wc -l)" -ge "$jobs" ]; do sleep 0.2; done
-  compile "$list" & pids+=($!)
-done
-for pid in "${pids[@]}"; do wait "$pid" || { say "rocksdb: the unity build failed"; exit 1; }; done
-ar crs "$work/librocksdb.a" $(find "$work" -name '*.o' | sort)
-mv "$work/librocksdb.a" "$out/librocksdb.a.$$" && mv "$out/librocksdb.a.$$" "$out/librocksdb.a"
-say "rocksdb: kept in $out"
-echo "$out"
+find_installed() {
+  local folder
+  pkg-config --exact-version="$version" rocksdb 2>/dev/null || return 1
+  folder=$(pkg-config --variable=libdir rocksdb)
+  works "$folder" && echo "$folder"
+}
+
+fetch_from_conda() {
+  command -v micromamba >/dev/null || return 1
+  say "fetching version $version from conda-forge"
+
+  # The marker is written last, so a download that was interrupted begins again.
+  rm -rf "$fetched"
+  if micromamba create --quiet --yes --prefix "$fetched" --override-channels --channel conda-forge "rocksdb==$version" >&2 \
+    && works "$fetched/lib"; then
+    touch "$fetched/complete"
+    echo "$fetched/lib"
+  else
+    say "conda-forge has no library that works here, so it is compiled"
+    rm -rf "$fetched"
+    return 1
+  fi
+}
+
+compile() {
+  local sources
+  cargo fetch --locked >&2
+  sources=$(find "${CARGO_HOME:-$HOME/.cargo}/registry/src" -maxdepth 2 -type d -name "librocksdb-sys-$crate_version" -print -quit)
+  [ -n "$sources" ] || fail "cargo has not unpacked librocksdb-sys $crate_version; run: cargo fetch"
+  .dev/rocksdb-compile.sh "$sources" "$compiled"
+  echo "$compiled"
+}
+
+find_in_cache() {
+  if ! $wants_static && [ -f "$fetched/complete" ]; then
+    echo "$fetched/lib"
+  elif [ -f "$compiled/librocksdb.a" ]; then
+    echo "$compiled"
+  else
+    return 1
+  fi
+}
+
+find_in_cache && exit 0
+
+# A second build of this user waits here, and then finds what the first one has made.
+mkdir -p "$cache"
+exec 9>"$cache/rocksdb.lock"
+flock --nonblock 9 || { say "waiting for another build of it"; flock 9; }
+find_in_cache && exit 0
+
+if $wants_static; then
+  compile
+elif ! find_installed && ! fetch_from_conda; then
+  compile
+fi

@@ -27,7 +27,7 @@ const POLL: Duration = Duration::from_millis(3);
 #[must_use]
 pub fn path(name: &str) -> PathBuf {
     let path = build_dir().join(name);
-    assert!(path.is_file(), "{} does not exist; build it first: `make build`", path.display());
+    assert!(path.is_file(), "{} does not exist; build it first: `make test-build`", path.display());
     path
 }
 
@@ -41,8 +41,15 @@ pub fn build_dir() -> PathBuf {
 /// A command whose environment has only `PATH` and a locale.
 #[must_use]
 pub fn bare(program: impl AsRef<OsStr>) -> Command {
-    let mut command = Command::new(program);
-    command.env_clear().env("PATH", std::env::var_os("PATH").unwrap_or_default()).env("LC_ALL", "C.UTF-8");
+    let search_path = std::env::var_os("PATH").unwrap_or_default();
+
+    // With a changed environment, Rust starts a program that is given by its name with `fork`. That copies the whole
+    // test with its hundreds of threads, while a path is started with `posix_spawn`.
+    let found =
+        std::env::split_paths(&search_path).map(|folder| folder.join(program.as_ref())).find(|path| path.is_file());
+    let mut command = Command::new(found.as_deref().map_or(program.as_ref(), Path::as_os_str));
+
+    command.env_clear().env("PATH", search_path).env("LC_ALL", "C.UTF-8");
     command
 }
 

@@ -8,7 +8,9 @@ use std::{
 /// The folder that the workspace's `Cargo.toml` is in.
 #[must_use]
 pub fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate is a folder of the workspace").to_owned()
+    // Checkouts may share a target folder, so the one that this was compiled in is only the second choice.
+    let own_folder = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    Path::new(&own_folder).parent().expect("the crate is a folder of the workspace").to_owned()
 }
 
 /// Every file that is committed or would be, from the root; in the order of their names.

@@ -1,15 +1,6 @@
 //! Libraries with TLS and accounts: logging in, and a way in for test clients that speak no TLS.
 
-use std::{
-    fs,
-    net::{Ipv4Addr, TcpListener},
-    ops::Range,
-    path::PathBuf,
-    sync::{
-        Arc,
-        atomic::{AtomicU32, Ordering},
-    },
-};
+use std::{fs, sync::Arc};
 
 use serde_json::Value;
 use tokio::{
@@ -29,8 +20,6 @@ use crate::{
 
 /// Of every account that [`Library::add_user`] makes.
 pub const PASSWORD: &str = "correct-horse-battery";
-/// Below those that [`Node`] chooses for itself.
-const PORTS: Range<u32> = 10_000..12_000;
 
 /// One node that requires TLS and a log-in. Its tools are logged in as `admin`.
 #[derive(Debug)]
@@ -109,16 +98,11 @@ pub fn log_in_as(tools: &Tools, name: &str, password: &str) -> Output {
     typing(tools, &["login", "--user", name, "--password-stdin", "--yes"], password)
 }
 
-#[must_use]
-pub fn context_file(tools: &Tools) -> PathBuf {
-    tools.home().join("config/v-stack/config.toml")
-}
-
 /// The token with which this user is logged in.
 #[must_use]
 #[track_caller]
 pub fn token_of(tools: &Tools) -> String {
-    let file = fs::read_to_string(context_file(tools)).expect("there is a context");
+    let file = fs::read_to_string(tools.context_file()).expect("there is a context");
     file.split('"').find(|text| text.starts_with("vs1_")).expect("the context has a token").to_owned()
 }
 
@@ -153,20 +137,6 @@ impl Issued {
         fs::write(&path, &self.secret).expect("the file is written");
         path.display().to_string()
     }
-}
-
-/// A port that is free on every address, and that no outgoing connection takes.
-#[must_use]
-pub fn free_port() -> u16 {
-    // `vsd dev --nodes 5` takes the next ports too
-    const STEP: u32 = 5;
-    static NEXT: AtomicU32 = AtomicU32::new(0);
-    let (own, width) = (std::process::id().wrapping_mul(97) % PORTS.end, PORTS.end - PORTS.start);
-    let next = |_| u16::try_from(PORTS.start + (own + NEXT.fetch_add(STEP, Ordering::Relaxed)) % width).ok();
-    PORTS
-        .filter_map(next)
-        .find(|port| TcpListener::bind((Ipv4Addr::UNSPECIFIED, *port)).is_ok())
-        .expect("a port is free")
 }
 
 /// A plain port on loopback whose connections go on to a node in TLS. It adds no token and has no certificate.

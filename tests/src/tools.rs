@@ -23,7 +23,8 @@ const UNAVAILABLE: i32 = 7;
 pub struct Tools {
     home: PathBuf,
     endpoint: String,
-    is_low_priority: bool,
+    /// A command that runs the programs; empty if they run directly.
+    wrapper: &'static [&'static str],
 }
 
 /// A successful upload.
@@ -37,7 +38,7 @@ pub struct Upload {
 impl Tools {
     #[must_use]
     pub fn new(home: &Path, endpoint: String) -> Self {
-        Self { home: home.to_owned(), endpoint, is_low_priority: false }
+        Self { home: home.to_owned(), endpoint, wrapper: &[] }
     }
 
     /// The same user at another endpoint.
@@ -57,7 +58,19 @@ impl Tools {
     /// The same user with `nice`: real clients take no CPU time from nodes.
     #[must_use]
     pub fn low_priority(&self) -> Self {
-        Self { is_low_priority: true, ..self.clone() }
+        Self { wrapper: &["nice", "-n", "19"], ..self.clone() }
+    }
+
+    /// The same user, who cannot read a file against its permissions even when the tests run as root.
+    #[must_use]
+    pub fn bound_by_permissions(&self) -> Self {
+        if !nix::unistd::geteuid().is_root() {
+            return self.clone();
+        }
+        Self {
+            wrapper: &["setpriv", "--inh-caps=-all", "--bounding-set=-dac_override,-dac_read_search"],
+            ..self.clone()
+        }
     }
 
     #[must_use]
@@ -68,11 +81,11 @@ impl Tools {
     /// A program with this home folder and endpoint, without a terminal.
     #[must_use]
     pub fn command(&self, name: &str) -> Command {
-        if !self.is_low_priority {
+        let Some((wrapper, args)) = self.wrapper.split_first() else {
             return self.with_env(program::bare(program::path(name)));
-        }
-        let mut command = program::bare("nice");
-        command.args(["-n", "19"]).arg(program::path(name));
+        };
+        let mut command = program::bare(wrapper);
+        command.args(args).arg(program::path(name));
         self.with_env(command)
     }
 
@@ -115,6 +128,17 @@ impl Tools {
     #[must_use]
     pub fn home(&self) -> &Path {
         &self.home
+    }
+
+    /// The file in which `vsctl` keeps this user's contexts.
+    #[must_use]
+    pub fn context_file(&self) -> PathBuf {
+        self.home.join("config/v-stack/config.toml")
+    }
+
+    /// Whether one of this user's contexts has a token.
+    pub(crate) fn is_logged_in(&self) -> bool {
+        fs::read_to_string(self.context_file()).is_ok_and(|contexts| contexts.contains("\"vs1_"))
     }
 
     /// Runs `vsplay` with these arguments.

@@ -8,8 +8,9 @@ use std::{
 
 /// Longer than any step of a test takes on a busy machine: what takes longer hangs.
 pub const TIMEOUT: Duration = Duration::from_secs(180);
-/// Time between two checks of a condition.
+/// The shortest and the longest time between two checks of a condition.
 pub(crate) const POLL: Duration = Duration::from_millis(20);
+const POLL_MAX: Duration = Duration::from_millis(250);
 /// Time before each check that runs commands, which are expensive.
 const SLOW_POLL: Duration = Duration::from_millis(300);
 
@@ -25,7 +26,7 @@ pub fn wait_for<T>(what: &str, mut check: impl FnMut() -> Option<T>) -> T {
             return value;
         }
         assert!(started.elapsed() < TIMEOUT, "timed out waiting for {what}");
-        thread::sleep(POLL);
+        pause(started);
     }
 }
 
@@ -42,8 +43,13 @@ pub fn wait_for_none<T: Debug>(mut list: impl FnMut() -> Vec<T>) {
             return;
         }
         assert!(started.elapsed() < TIMEOUT, "timed out with these remaining: {remaining:#?}");
-        thread::sleep(POLL);
+        pause(started);
     }
+}
+
+/// What has not happened for a while is seldom about to, and each check takes processor time from the nodes.
+fn pause(waiting_since: Instant) {
+    thread::sleep((waiting_since.elapsed() / 4).clamp(POLL, POLL_MAX));
 }
 
 /// [`wait_for`] for conditions that take long and are expensive to check.

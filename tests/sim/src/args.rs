@@ -108,7 +108,7 @@ pub fn main() -> ExitCode {
 }
 
 /// The mutants with this name.
-fn mutants(name: &str) -> Result<Vec<Mutant>, String> {
+pub(crate) fn mutants(name: &str) -> Result<Vec<Mutant>, String> {
     if !CAN_INJECT {
         return Err("this build has no mutants: use `cargo sim`".to_owned());
     }

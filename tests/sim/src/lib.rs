@@ -33,6 +33,8 @@ pub mod replica;
 pub mod run;
 mod session;
 pub mod shrink;
+#[cfg(test)]
+mod tests;
 pub mod trace;
 mod watch;
 pub mod world;

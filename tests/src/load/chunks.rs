@@ -48,9 +48,14 @@ impl Chunk {
 
     fn content(&self) -> Vec<u8> {
         let mut rng = Rng::seeded(self.seed);
-        let words = std::iter::repeat_with(|| rng.next_u64().to_le_bytes());
         let length = usize::try_from(self.bytes).expect("a chunk fits in memory");
-        words.flatten().take(length).collect()
+
+        let mut content = Vec::with_capacity(length + 8);
+        while content.len() < length {
+            content.extend_from_slice(&rng.next_u64().to_le_bytes());
+        }
+        content.truncate(length);
+        content
     }
 
     fn path(&self) -> String {
@@ -114,8 +119,8 @@ impl ChunkLoad {
         let chunks = self.chunks().clone();
         for chunk in chunks {
             let answer = http::get(addr, &chunk.path()).unwrap_or_else(|| panic!("no answer for {chunk:?}"));
-            let text = String::from_utf8_lossy(&answer.body);
-            assert_eq!(answer.status, 200, "an acknowledged chunk is lost: {chunk:?}: {text}");
+            let text = || String::from_utf8_lossy(&answer.body);
+            assert_eq!(answer.status, 200, "an acknowledged chunk is lost: {chunk:?}: {}", text());
             assert_eq!(sha256_of(&answer.body), chunk.sha256, "an acknowledged chunk has changed: {chunk:?}");
         }
     }

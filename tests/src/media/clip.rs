@@ -4,11 +4,10 @@
 use std::{
     fs,
     path::{Path, PathBuf},
-    sync::Mutex,
 };
 
 use super::ffmpeg::ffmpeg;
-use crate::{hash::sha256_of, program::build_dir};
+use crate::{claim::Claim, hash::sha256_of, program::build_dir};
 
 /// A generated file. Pictures change and sound is audible, so that they do not compress to nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,17 +74,8 @@ impl Clip {
     /// The clip's file, which is generated if it does not exist.
     #[must_use]
     pub fn path(self) -> PathBuf {
-        static LOCK: Mutex<()> = Mutex::new(());
-        let _guard = LOCK.lock();
         let (extension, args) = self.recipe();
-        let folder = build_dir().with_file_name("tmp").join("clips");
-        fs::create_dir_all(&folder).expect("the folder is created");
-        let recipe = sha256_of(args.join(" ").as_bytes());
-        let path = folder.join(format!("{}-{}.{extension}", format!("{self:?}").to_lowercase(), &recipe[..12]));
-        if !path.exists() {
-            generate(&args, &path);
-        }
-        path
+        kept_or_generated(&format!("{self:?}").to_lowercase(), extension, &args)
     }
 
     #[must_use]
@@ -94,10 +84,27 @@ impl Clip {
     }
 }
 
+/// The file that ffmpeg writes with these arguments.
+fn kept_or_generated(name: &str, extension: &str, args: &[&str]) -> PathBuf {
+    let folder = build_dir().with_file_name("tmp").join("clips");
+    fs::create_dir_all(&folder).expect("the folder is created");
+    let recipe = &sha256_of(args.join(" ").as_bytes())[..12];
+    let path = folder.join(format!("{name}-{recipe}.{extension}"));
+
+    // Two runs of ffmpeg may write different bytes, so a clip that a test has seen must not be replaced.
+    if !path.exists() {
+        let _claim = Claim::wait_for(&format!("clip {recipe}"));
+        if !path.exists() {
+            generate(args, &path);
+        }
+    }
+    path
+}
+
 /// Writes under another name first, so that an interrupted test leaves no partial clip.
 fn generate(args: &[&str], path: &Path) {
     let own = std::process::id();
-    let subtitles = path.with_file_name(format!("subtitles-{own}.srt"));
+    let subtitles = path.with_extension("srt");
     fs::write(&subtitles, SUBTITLES).expect("the subtitles are written");
     let subtitles = subtitles.to_str().expect("the path is UTF-8").to_owned();
     let partial =
@@ -117,7 +124,10 @@ pub fn numbered(clip: Clip, number: u64, folder: &Path) -> PathBuf {
 /// A clip repeated to about so many bytes, with other bytes for each number.
 #[must_use]
 pub fn repeated_numbered(clip: Clip, bytes: u64, number: u64, folder: &Path) -> PathBuf {
-    with_number(&repeated(clip, bytes, folder), &format!("{clip:?}-long").to_lowercase(), number, folder)
+    let name = format!("{clip:?}-long").to_lowercase();
+    let args = repeat_args(clip, bytes);
+    let args: Vec<_> = args.iter().map(String::as_str).collect();
+    with_number(&kept_or_generated(&name, "mp4", &args), &name, number, folder)
 }
 
 fn with_number(source: &Path, name: &str, number: u64, folder: &Path) -> PathBuf {
@@ -138,8 +148,15 @@ fn with_number(source: &Path, name: &str, number: u64, folder: &Path) -> PathBuf
 #[must_use]
 pub fn repeated(clip: Clip, bytes: u64, folder: &Path) -> PathBuf {
     let path = folder.join(format!("{clip:?}-repeated.mp4").to_lowercase());
-    let loops = (bytes / clip.bytes()).saturating_sub(1).to_string();
-    let (from, to) = (clip.path(), path.to_str().expect("the path is UTF-8").to_owned());
-    ffmpeg(&["-stream_loop", &loops, "-i", from.to_str().expect("the path is UTF-8"), "-map", "0", "-c", "copy", &to]);
+    let args = repeat_args(clip, bytes);
+    let mut args: Vec<_> = args.iter().map(String::as_str).collect();
+    args.push(path.to_str().expect("the path is UTF-8"));
+    ffmpeg(&args);
     path
+}
+
+fn repeat_args(clip: Clip, bytes: u64) -> [String; 8] {
+    let loops = (bytes / clip.bytes()).saturating_sub(1).to_string();
+    let source = clip.path().display().to_string();
+    ["-stream_loop", &loops, "-i", &source, "-map", "0", "-c", "copy"].map(str::to_owned)
 }

@@ -8,6 +8,7 @@ use std::{
 
 use super::collection;
 use crate::{
+    claim::Claim,
     hash::sha256_of,
     program::{bare, build_dir, run},
     repo,
@@ -25,14 +26,15 @@ pub fn folder() -> &'static Path {
         let recipe: Vec<_> =
             scripts.iter().flat_map(|script| fs::read(script).expect("the script is readable")).collect();
         let folder = build_dir().with_file_name("tmp").join(format!("everyday-{}", &sha256_of(&recipe)[..12]));
+
+        let _claim = Claim::wait_for("everyday files");
         if !folder.exists() {
             let partial = folder.with_extension(std::process::id().to_string());
             fs::create_dir_all(&partial).expect("the folder is created");
             for script in scripts {
                 let _ = run(bare("bash").arg(script).arg(".").current_dir(&partial)).ok();
             }
-            // another process may have been quicker
-            fs::rename(&partial, &folder).or_else(|_| fs::remove_dir_all(&partial)).expect("the folder is renamed");
+            fs::rename(&partial, &folder).expect("the folder is renamed");
         }
         folder
     })

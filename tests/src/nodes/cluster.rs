@@ -9,7 +9,10 @@ use nix::sys::signal::Signal;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::node::{FirstStart, Node};
+use super::{
+    node::{FirstStart, Node},
+    observe,
+};
 use crate::{
     proxy::{Cut, Link},
     raft_trace::{self, Event, Trace},
@@ -17,8 +20,6 @@ use crate::{
     wait::wait_for,
 };
 
-/// How long a node has to answer a status request; frozen ones do not.
-const STATUS_TIMEOUT: &str = "2s";
 /// Possible numbers of voters.
 const VOTERS: [usize; 3] = [1, 3, 5];
 /// Settings that make a node log what [`raft_trace`] reads.
@@ -169,15 +170,13 @@ impl Cluster {
     /// The output of `vsctl cluster status` by this node, which may be stale.
     #[must_use]
     pub fn status(&self, at: usize) -> Option<Value> {
-        let output = self.tools(at).vsctl(&["cluster", "status", "--stale", "--timeout", STATUS_TIMEOUT, "-o", "json"]);
-        (output.code == 0).then(|| output.json())
+        observe::cluster_status(self.tools(at))
     }
 
     /// The rows of `vsctl node ls` by this node, which may be stale.
     #[must_use]
     pub fn list_nodes(&self, at: usize) -> Option<Vec<Value>> {
-        let output = self.tools(at).vsctl(&["node", "ls", "--stale", "-o", "json"]);
-        (output.code == 0).then(|| output.json()["items"].as_array().expect("items are a list").clone())
+        observe::nodes(self.tools(at))
     }
 
     /// The leader of the highest term that any node knows, if it runs.

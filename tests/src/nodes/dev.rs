@@ -3,7 +3,6 @@
 use std::{
     fs::{self, File},
     io::{BufRead, BufReader},
-    net::Ipv4Addr,
     process::{Child, Stdio},
     thread,
     time::{Duration, Instant},
@@ -15,8 +14,8 @@ use nix::{
 };
 use tempfile::TempDir;
 
-use super::node::free_ports;
-use crate::{program, tools::Tools, wait::POLL};
+use super::timing::Timing;
+use crate::{claim::free_ports, program, tools::Tools, wait::POLL};
 
 /// Attempts to start, in case another process takes a port first.
 const ATTEMPTS: usize = 10;
@@ -35,14 +34,20 @@ impl Dev {
     /// Starts it with so many nodes, and waits until it is ready.
     #[must_use]
     pub fn start(nodes: u16) -> Self {
+        Self::start_with_timing(nodes, Timing::Short)
+    }
+
+    #[must_use]
+    pub fn start_with_timing(nodes: u16, timing: Timing) -> Self {
         let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
         let home = root.path().join("home");
         fs::create_dir(&home).expect("the folder is created");
         for _ in 0..ATTEMPTS {
             let mut command = program::bare(program::path("vsd"));
-            let port = free_ports(Ipv4Addr::LOCALHOST, nodes).to_string();
+            let port = free_ports(nodes).to_string();
             command.args(["dev", "--nodes", &nodes.to_string(), "--port", &port]);
             command.arg("--dir").arg(root.path().join("library"));
+            timing.apply_to(&mut command);
             let log = File::create(root.path().join("log")).expect("the log is created");
             command.env("HOME", &home).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
             let mut child = command.spawn().expect("vsd starts");

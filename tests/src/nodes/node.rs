@@ -4,11 +4,9 @@ use std::{
     collections::BTreeMap,
     fs::{self, OpenOptions},
     io::Write,
-    net::{Ipv4Addr, TcpListener},
-    ops::Range,
+    net::Ipv4Addr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    sync::atomic::{AtomicU16, Ordering},
     thread,
     time::Instant,
 };
@@ -19,7 +17,9 @@ use nix::{
 };
 use tempfile::TempDir;
 
+use super::timing::Timing;
 use crate::{
+    claim::free_port,
     http,
     process::{Process, descendants, memory_peak_bytes},
     program::{self, code_of},
@@ -29,9 +29,6 @@ use crate::{
     wait::{POLL, TIMEOUT, wait_for, wait_for_none},
 };
 
-/// Ports for nodes: below those that the kernel gives to outgoing connections, which could take the port of a node that
-/// is down.
-const PORTS: Range<u16> = 12_000..32_000;
 /// Attempts to start a node, in case another process takes its port first.
 const ATTEMPTS: usize = 5;
 /// Lines of a node's log that are printed when a test fails.
@@ -58,6 +55,7 @@ pub struct Node {
     /// A command that runs `vsd`; empty if it runs directly.
     wrapper: Vec<String>,
     program: PathBuf,
+    timing: Timing,
     child: Option<Child>,
     /// Removed when dropped; `None` if the folder belongs to somebody else.
     _root: Option<TempDir>,
@@ -109,6 +107,7 @@ impl Node {
             settings,
             wrapper: Vec::new(),
             program: program::path("vsd"),
+            timing: Timing::Short,
             child: None,
             _root: root,
         }
@@ -118,7 +117,7 @@ impl Node {
     /// ready.
     pub(super) fn start_at(&mut self, ip: Ipv4Addr, mut on_addr: impl FnMut(&str)) {
         for _ in 0..ATTEMPTS {
-            let addr = format!("{ip}:{}", free_ports(ip, 1));
+            let addr = format!("{ip}:{}", free_port());
             on_addr(&addr);
             self.tools = self.tools.at(&addr);
             self.launch();
@@ -152,6 +151,11 @@ impl Node {
     /// Adds a `key=value` setting for the next start.
     pub fn add_setting(&mut self, setting: &str) {
         self.settings.push(setting.to_owned());
+    }
+
+    /// Changes its long waits from the next start on.
+    pub fn set_timing(&mut self, timing: Timing) {
+        self.timing = timing;
     }
 
     /// Whether its roles allow it to vote.
@@ -227,6 +231,7 @@ impl Node {
         command.env("XDG_STATE_HOME", self.folder.join("home/state"));
         command.args(self.settings.iter().flat_map(|setting| ["--set", setting]));
         command.env("HOME", self.folder.join("home")).env("TMPDIR", self.folder.join("tmp"));
+        self.timing.apply_to(&mut command);
         command
     }
 
@@ -383,23 +388,4 @@ fn files_below(folder: &Path) -> Vec<PathBuf> {
         }
     }
     files
-}
-
-/// The first of so many consecutive free ports of this address. None of them is returned again, so a node that is down
-/// for a moment keeps its port.
-#[must_use]
-pub(super) fn free_ports(ip: Ipv4Addr, count: u16) -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let width = u32::from(PORTS.end - PORTS.start);
-    // test programs that run at the same time begin at different ports
-    let own = std::process::id().wrapping_mul(97) % width;
-    let port = |at: u16| {
-        let offset = (own + u32::from(at)) % width;
-        PORTS.start + u16::try_from(offset).expect("the offset is within the range")
-    };
-    let mut candidates = std::iter::repeat_with(|| port(NEXT.fetch_add(count, Ordering::Relaxed)));
-    let are_free = |first: &u16| {
-        (*first..first + count).all(|port| PORTS.contains(&port) && TcpListener::bind((ip, port)).is_ok())
-    };
-    candidates.by_ref().take(usize::from(PORTS.end - PORTS.start)).find(are_free).expect("some ports are free")
 }

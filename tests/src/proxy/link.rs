@@ -7,6 +7,7 @@ use std::{
     collections::HashMap,
     net::IpAddr,
     sync::{Mutex, PoisonError},
+    time::Duration,
 };
 
 use super::tcp::{Access, Policy, TcpProxy};
@@ -28,6 +29,9 @@ pub struct Link(TcpProxy<Cuts>);
 struct Cuts(Mutex<HashMap<IpAddr, Cut>>);
 
 impl Policy for Cuts {
+    /// A cut ends no open connection, and a cluster has hundreds of idle ones, each with two threads.
+    const IDLE_POLL: Duration = Duration::from_secs(1);
+
     fn access(&self, sender: IpAddr, is_new: bool) -> Access {
         match self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&sender) {
             None => Access::Open,
@@ -78,7 +82,6 @@ mod tests {
         io::{Read, Write},
         net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream},
         thread,
-        time::Duration,
     };
 
     /// Longer than an answer takes on an open connection.

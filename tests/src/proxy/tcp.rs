@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 
-/// How often idle and frozen connections check whether that has changed.
+/// How often frozen connections check whether that has changed, and the listener for new connections.
 const POLL: Duration = Duration::from_millis(20);
 /// Bytes forwarded at a time; few, so that a policy applies at once.
 const PIECE_BYTES: usize = 16 << 10;
@@ -27,6 +27,9 @@ pub(super) enum Access {
 }
 
 pub(super) trait Policy: Debug + Send + Sync + 'static {
+    /// How often an idle connection checks whether it has to end.
+    const IDLE_POLL: Duration = POLL;
+
     /// What happens to a connection from this address.
     fn access(&self, sender: IpAddr, is_new: bool) -> Access;
     /// Called before a piece is forwarded. `first` is the first piece of its connection, which shows the protocol.
@@ -113,7 +116,7 @@ impl<P: Policy> Shared<P> {
 
     /// Forwards bytes in one direction.
     fn forward(&self, mut from: &TcpStream, mut to: &TcpStream, sender: IpAddr, is_request: bool) {
-        let _ = from.set_read_timeout(Some(POLL));
+        let _ = from.set_read_timeout(Some(P::IDLE_POLL));
         let mut buffer = vec![0; PIECE_BYTES];
         let mut first = Vec::new();
         loop {

@@ -19,4 +19,5 @@ pub mod repair;
 pub mod storage;
 pub mod stream;
 pub mod testing;
+pub mod timing;
 pub mod upload;

@@ -23,6 +23,7 @@ use vsd_core::{
         Command, LayoutCache, TableError, View,
         table::{LeaderTerm, Response},
     },
+    timing::Timing,
 };
 
 use super::chunks::{ChunkQueryClient, ChunkSender};
@@ -99,6 +100,10 @@ impl NodeHost for DaemonHost {
 
     async fn sleep(&self, wait: Duration) {
         tokio::time::sleep(wait).await;
+    }
+
+    fn timing(&self) -> &Timing {
+        self.meta.timing()
     }
 
     fn cluster_view(&self) -> Arc<ClusterView> {

@@ -55,6 +55,7 @@ use crate::{
     testing::{
         faults::{FaultInjector, fault_injector},
         faulty_disk::open_faulty,
+        timing::timing_from_environment,
     },
     tls::node::NodeTls,
     upload::sessions::{Uploader, UploaderOptions},
@@ -391,6 +392,7 @@ fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> Result<MetaOpt
         seeds,
         snapshot_entries: config.metadata.snapshot_entries,
         tls: NodeTls::load(config, identity.node)?,
+        timing: timing_from_environment()?,
     })
 }
 

@@ -20,8 +20,9 @@ use vsd_core::{
     cluster::{self, health::FailureDetector, view::DiskUsage},
     meta::{
         LayoutCache, TableError, View,
-        table::{NodeRecord, Role},
+        table::{LeaderTerm, NodeRecord, Role},
     },
+    timing::Timing,
 };
 
 use crate::{
@@ -68,25 +69,36 @@ struct MetaNode {
     pub(crate) peers: Peers,
     pub(crate) state: StateStore,
     layouts: LayoutCache,
+    timing: Timing,
     node_info: OnceLock<NodeInfoSource>,
     /// On the leader: the last heartbeat of each other node.
     reports: Mutex<HashMap<NodeId, v1::HeartbeatRequest>>,
     health: Mutex<FailureDetector>,
+    /// The term that `health` and `reports` are of, while this node leads it.
+    watched_term: Mutex<Option<LeaderTerm>>,
     /// On the others: the state that the leader sent, and when.
     leader_state: Mutex<Option<(Instant, v1::ClusterState)>>,
     state_sender: watch::Sender<Arc<v1::ClusterState>>,
 }
 
 impl ClusterMonitor {
-    pub(crate) fn new(leadership: Leadership, peers: Peers, state: StateStore, layouts: LayoutCache) -> Self {
+    pub(crate) fn new(
+        leadership: Leadership,
+        peers: Peers,
+        state: StateStore,
+        layouts: LayoutCache,
+        timing: Timing,
+    ) -> Self {
         Self(Arc::new(MetaNode {
             leadership,
             peers,
             state,
             layouts,
+            timing,
             node_info: OnceLock::new(),
             reports: Mutex::default(),
-            health: Mutex::new(FailureDetector::new(0)),
+            health: Mutex::new(FailureDetector::new(&timing, 0)),
+            watched_term: Mutex::default(),
             leader_state: Mutex::default(),
             state_sender: watch::Sender::default(),
         }))
@@ -114,17 +126,20 @@ impl ClusterMonitor {
 
     /// On the leader: a node has reported.
     pub(crate) fn record_heartbeat(&self, from: NodeId, report: v1::HeartbeatRequest) {
+        self.restart_watch_in_new_term();
         lock(&self.0.health).record_heartbeat(from, self.0.leadership.now_ms());
         lock(&self.0.reports).insert(from, report);
     }
 
     /// Whether the node has reported to this leader. A new leader takes every node for up until it would have reported.
     pub(crate) fn is_heard(&self, node: NodeId) -> bool {
+        self.restart_watch_in_new_term();
         node == self.0.leadership.node() || lock(&self.0.health).has_heard_from(node)
     }
 
     /// Whether a node is up, and for how long it has been down.
     pub(crate) fn liveness(&self, node: NodeId) -> (NodeState, u64) {
+        self.restart_watch_in_new_term();
         let now_ms = self.0.leadership.now_ms();
         if node == self.0.leadership.node() {
             return (NodeState::Up, 0);
@@ -140,17 +155,11 @@ impl ClusterMonitor {
 
     async fn refresh_loop(&self) {
         let mut metrics = self.0.leadership.watch();
-        let mut led = None;
         loop {
+            self.restart_watch_in_new_term();
+            lock(&self.0.health).check_stall(self.0.leadership.now_ms());
+
             let leads = self.0.leadership.current_leader() == CurrentLeader::ThisNode;
-            let term = leads.then(|| self.0.leadership.metrics().current_term);
-            let now_ms = self.0.leadership.now_ms();
-            if term.is_some() && term != led {
-                *lock(&self.0.health) = FailureDetector::new(now_ms);
-                *lock(&self.0.reports) = self.previous_reports();
-            }
-            led = term;
-            lock(&self.0.health).check_stall(now_ms);
             match self.build_state() {
                 Ok(state) => {
                     let before = self.0.state_sender.send_replace(Arc::new(state));
@@ -163,6 +172,20 @@ impl ClusterMonitor {
             tokio::time::sleep(REFRESH_INTERVAL).await;
             metrics.mark_unchanged();
         }
+    }
+
+    /// A follower gets no heartbeats, so by what it has seen all other nodes are long down. Whatever uses the failure
+    /// detector calls this first: the next refresh would be too late for a decision that is made right after an election.
+    /// The watch also starts again when a leader has lost its quorum and got it back.
+    fn restart_watch_in_new_term(&self) {
+        let mut watched_term = lock(&self.0.watched_term);
+        let term = self.0.leadership.leader_term();
+
+        if term.is_some() && term != *watched_term {
+            *lock(&self.0.health) = FailureDetector::new(&self.0.timing, self.0.leadership.now_ms());
+            *lock(&self.0.reports) = self.previous_reports();
+        }
+        *watched_term = term;
     }
 
     /// What the previous leader sent: a new leader uses it until the others report.
@@ -256,6 +279,8 @@ impl ClusterMonitor {
     }
 
     fn build_from_heartbeats(&self, metrics: &Metrics) -> Result<v1::ClusterState, TableError> {
+        self.restart_watch_in_new_term();
+
         let read = self.0.state.read();
         let view = read.view();
         let own = self.own_member(metrics);

@@ -29,6 +29,7 @@ use vsd_core::{
         global_log_index,
         table::{LeaderTerm, Response},
     },
+    timing::Timing,
 };
 
 use super::{
@@ -224,6 +225,10 @@ impl Meta {
     /// Layouts that were decoded.
     pub(crate) fn layouts(&self) -> &LayoutCache {
         &self.inner.layouts
+    }
+
+    pub(crate) fn timing(&self) -> &Timing {
+        &self.inner.timing
     }
 
     /// The term in which this node leads, if it does.

@@ -22,6 +22,7 @@ use vsd_core::{
         table::{LeaderTerm, NodeRecord, Response, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
+    timing::Timing,
 };
 
 use super::cluster_view::{ClusterMonitor, disk_usage};
@@ -54,12 +55,13 @@ pub(crate) struct LeaderTasks {
     pub(crate) proposals: Proposals,
     pub(crate) layouts: LayoutCache,
     pub(crate) full_nodes: watch::Receiver<FullNodeReport>,
+    pub(crate) timing: Timing,
 }
 
 impl LeaderTasks {
     pub(crate) async fn run(self) {
         let began = Instant::now();
-        let mut planner = next_layout::LayoutPlanner::default();
+        let mut planner = next_layout::LayoutPlanner::new(self.timing);
         let mut warnings = WarnLimiter::default();
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -67,7 +69,7 @@ impl LeaderTasks {
                 tracing::error!(%error, "cannot read the addresses of the nodes");
             }
             if self.leadership.current_leader() != CurrentLeader::ThisNode {
-                planner = next_layout::LayoutPlanner::default();
+                planner = next_layout::LayoutPlanner::new(self.timing);
                 continue;
             }
             if let Err(error) = self.upgrade().await {

@@ -20,6 +20,7 @@ use vs_wire::v1;
 use vsd_core::{
     cluster::FullNodeReport,
     meta::{Command, LayoutCache},
+    timing::Timing,
 };
 
 use super::{
@@ -73,6 +74,7 @@ pub(crate) struct MetaOptions {
     /// Entries after which a snapshot is made. A quarter as many are kept in the log behind it.
     pub(crate) snapshot_entries: u64,
     pub(crate) tls: Arc<NodeTls>,
+    pub(crate) timing: Timing,
 }
 
 /// What is expected in the folder.
@@ -105,6 +107,7 @@ pub(crate) struct MetaNode {
     pub(crate) stop: CancellationToken,
     pub(crate) audit: Arc<AuditLog>,
     pub(crate) tls: Arc<NodeTls>,
+    pub(crate) timing: Timing,
 }
 
 /// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
@@ -139,7 +142,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     let read_barrier = ReadBarrier::start(reader, stop.clone());
     let proposals = Proposals::new(raft.clone(), leadership.clone(), peers.clone(), state.clone(), Handle::current());
     let layouts = LayoutCache::default();
-    let monitor = ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone(), layouts.clone());
+    let monitor =
+        ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone(), layouts.clone(), options.timing);
     let inner = Arc::new(MetaNode {
         node,
         raft,
@@ -155,6 +159,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         full_nodes: watch::channel(FullNodeReport::default()).0,
         stop,
         tls: options.tls.clone(),
+        timing: options.timing,
         audit: Arc::default(),
     });
     inner.load_peer_addrs();
@@ -191,6 +196,7 @@ impl MetaNode {
             proposals: self.proposals.clone(),
             layouts: self.layouts.clone(),
             full_nodes: self.full_nodes.subscribe(),
+            timing: self.timing,
         }
     }
 

@@ -18,6 +18,7 @@ use vsd_core::meta::{
     Command, UploadBegin,
     table::{DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, TrackOptions},
 };
+use vsd_core::timing::Timing;
 
 use super::{
     handle::Meta,
@@ -45,6 +46,7 @@ fn options(dir: &Path) -> MetaOptions {
         seeds: Vec::new(),
         snapshot_entries: 40,
         tls: Default::default(),
+        timing: Timing::STANDARD,
     }
 }
 

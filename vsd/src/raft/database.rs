@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rocksdb::{BlockBasedOptions, Cache, DB, DBRecoveryMode, LogLevel, Options};
+use rocksdb::{BlockBasedOptions, Cache, DB, DBCompressionType, DBRecoveryMode, LogLevel, Options};
 use vs_core::error::{ErrorCode, Failure};
 
 use super::types::LogId;
@@ -67,6 +67,9 @@ pub(crate) fn options() -> Options {
     options.set_max_write_buffer_number(2);
     options.set_max_open_files(OPEN_FILES_MAX);
     options.set_block_based_table_factory(&table_options());
+    // RocksDB's default is the best codec that it was compiled with. Our own build has none, so it could not open what
+    // a `vsd` that was linked with another build had written.
+    options.set_compression_type(DBCompressionType::None);
     options.set_keep_log_file_num(2);
     options.set_log_level(LogLevel::Warn);
     // a crash may tear the last record; damage before it, or a missing file, is an error
@@ -137,4 +140,28 @@ pub(crate) fn check_log_matches_state(
         return lost(format!("the log ends at {}, the state at {}", shown(last), shown(applied)));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn tables_are_not_compressed_whichever_rocksdb_is_linked() {
+        let value = vec![b'v'; 64 << 10];
+
+        for options in [options(), state_options()] {
+            let folder = tempfile::tempdir().expect("a folder");
+            let database = open(folder.path(), &options).expect("it opens");
+            database.put(b"key", &value).expect("it is written");
+            database.flush().expect("it is flushed");
+
+            let tables = database.live_files().expect("it lists its tables");
+            let [table] = &tables[..] else { panic!("one flush writes one table: {tables:?}") };
+            let bytes = fs::read(folder.path().join(table.name.trim_start_matches('/'))).expect("it exists");
+            assert!(bytes.len() > value.len(), "{} bytes became {}", value.len(), bytes.len());
+        }
+    }
 }

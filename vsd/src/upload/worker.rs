@@ -1,7 +1,7 @@
 //! Finishes uploads in the background: those of this node, and those that another node has left. A worker also encodes.
 
+use std::collections::hash_map::Entry;
 use std::time::Instant;
-use std::{collections::hash_map::Entry, time::Duration};
 
 use vs_core::{error::Failure, id::UploadId};
 use vsd_core::{
@@ -21,9 +21,6 @@ use super::{
     spool::blocking,
 };
 use crate::{meta::handle::Meta, rpc::internal_error};
-
-/// How often unfinished uploads and leftover spool files are looked for.
-const SCAN_INTERVAL: Duration = Duration::from_secs(30);
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
@@ -55,7 +52,7 @@ impl Uploader {
         uploader.inner.tasks.spawn(async move {
             loop {
                 tokio::select! {
-                    () = tokio::time::sleep(SCAN_INTERVAL) => {}
+                    () = tokio::time::sleep(scanner.inner.meta.timing().spool_scan) => {}
                     () = scanner.cancelled() => return,
                 }
                 if let Err(failure) = scanner.scan_spool().await {

@@ -40,7 +40,8 @@ impl Machine {
         machine
     }
 
-    /// Waits until no other test runs.
+    /// Waits until no other test of this process runs. `make test` gives each test a process, so a test that calls this
+    /// must also be listed under `alone` in `tests/runner/schedule.toml`.
     pub(crate) fn alone(&mut self) -> RwLockWriteGuard<'static, ()> {
         self.shared = None;
         CORES.write().unwrap_or_else(PoisonError::into_inner)
@@ -89,7 +90,7 @@ pub(crate) fn find_tool(name: &str) -> Option<PathBuf> {
 
 pub(crate) fn has_tools(names: &[&str]) -> bool {
     let missing = names.iter().find(|name| find_tool(name).is_none());
-    missing.inspect(|name| eprintln!("skipped: no {name}; run `.dev/need.sh players`")).is_none()
+    missing.inspect(|name| eprintln!("skipped: no {name}; run `.dev/need.sh tests`")).is_none()
 }
 
 /// Tries until it succeeds, or fails with the last error.

@@ -13,6 +13,7 @@ use vsd_core::{
     },
     raft::voters::{self, ClusterMember, MembershipChange},
     repair::Repairer,
+    timing::Timing,
 };
 
 use super::{Node, millis, shared_node::SharedNode};
@@ -76,11 +77,11 @@ impl Node {
     }
 
     pub(super) async fn manage_cluster(self: Arc<Self>, term: LeaderTerm) {
-        let mut planner = LayoutPlanner::default();
+        let mut planner = LayoutPlanner::new(Timing::STANDARD);
         while self.is_leading(term) {
             self.kernel().sleep(POLL_INTERVAL).await;
             if self.leader_term() != Some(term) {
-                planner = LayoutPlanner::default();
+                planner = LayoutPlanner::new(Timing::STANDARD);
                 continue;
             }
             if let Ok(members) = self.members() {

@@ -8,6 +8,7 @@ use vs_core::{id::NodeId, state::NodeState};
 use vsd_core::{
     cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector},
     meta::table::{LeaderTerm, NodeRecord},
+    timing::Timing,
 };
 
 use super::{KnownLeader, Node, SILENCE_MAX, millis};
@@ -56,7 +57,7 @@ impl Node {
             // they have just voted for it
             leadership.answered = voters.into_iter().map(|voter| (voter, now)).collect();
         }
-        *lock(&self.health) = FailureDetector::new(millis(now));
+        *lock(&self.health) = FailureDetector::new(&Timing::STANDARD, millis(now));
         let reported = lock(&self.cluster).clone();
         *lock(&self.reports) = reported.nodes.iter().map(|node| (node.id, (0, *node))).collect();
         self.committed.change(|committed| *committed = self.world.log.committed().max(*committed));

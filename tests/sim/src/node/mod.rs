@@ -22,6 +22,7 @@ use vs_core::id::{NodeId, UploadId};
 use vsd_core::{
     cluster::{ClusterNode, ClusterView, FullNodeReport, health::FailureDetector},
     meta::{LayoutCache, table::LeaderTerm},
+    timing::Timing,
     upload::lease::DeclinedUploads,
 };
 
@@ -102,7 +103,7 @@ impl Node {
             applied: Watched::new(applied),
             leadership: Mutex::default(),
             cluster: Mutex::default(),
-            health: Mutex::new(FailureDetector::new(now_ms)),
+            health: Mutex::new(FailureDetector::new(&Timing::STANDARD, now_ms)),
             reports: Mutex::default(),
             heartbeat: Watched::new(0),
             full_node_report: Mutex::default(),

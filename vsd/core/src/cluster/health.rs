@@ -2,21 +2,23 @@
 //!
 //! Invariants:
 //! - A new leader, or one that stalled, assumes that every node is up until it has monitored them
-//!   for [`DOWN_AFTER_MS`]: it would mistake its own silence for that of others.
+//!   for [`Timing::down_after`]: it would mistake its own silence for that of others.
 //! - A node is suspect before it is down.
 
 use std::collections::BTreeMap;
 
 use vs_core::{id::NodeId, state::NodeState};
 
-/// How long a node is silent before it is suspect, and before it is down.
+use crate::timing::Timing;
+
+/// How long a node is silent before it is suspect.
 pub const SUSPECT_AFTER_MS: u64 = 3_000;
-pub const DOWN_AFTER_MS: u64 = 10_000;
 /// A longer gap between calls of [`FailureDetector::check_stall`] is a stall.
 pub const STALL_AFTER_MS: u64 = 2_000;
 
 #[derive(Clone, Debug)]
 pub struct FailureDetector {
+    down_after_ms: u64,
     /// Start of this leader's uninterrupted monitoring.
     watching_since_ms: u64,
     last_check_ms: u64,
@@ -25,8 +27,9 @@ pub struct FailureDetector {
 
 impl FailureDetector {
     #[must_use]
-    pub fn new(now_ms: u64) -> Self {
-        Self { watching_since_ms: now_ms, last_check_ms: now_ms, last_heartbeat_ms: BTreeMap::new() }
+    pub fn new(timing: &Timing, now_ms: u64) -> Self {
+        let down_after_ms = u64::try_from(timing.down_after.as_millis()).unwrap_or(u64::MAX);
+        Self { down_after_ms, watching_since_ms: now_ms, last_check_ms: now_ms, last_heartbeat_ms: BTreeMap::new() }
     }
 
     pub fn record_heartbeat(&mut self, node: NodeId, now_ms: u64) {
@@ -52,11 +55,11 @@ impl FailureDetector {
     /// Up, suspect or down.
     #[must_use]
     pub fn liveness(&self, node: NodeId, now_ms: u64) -> NodeState {
-        if self.is_stalled(now_ms) || now_ms.saturating_sub(self.watching_since_ms) < DOWN_AFTER_MS {
+        if self.is_stalled(now_ms) || now_ms.saturating_sub(self.watching_since_ms) < self.down_after_ms {
             return NodeState::Up;
         }
         match self.silent_ms(node, now_ms) {
-            DOWN_AFTER_MS.. => NodeState::Down,
+            silent_ms if silent_ms >= self.down_after_ms => NodeState::Down,
             SUSPECT_AFTER_MS.. => NodeState::Suspect,
             _ => NodeState::Up,
         }
@@ -129,7 +132,7 @@ mod tests {
         fn liveness_follows_time_since_last_heartbeat(acts in vec(act(), 1..20)) {
             const LOOK_MS: u64 = 500;
             let mut now_ms = 1_000_000;
-            let mut health = FailureDetector::new(now_ms);
+            let mut health = FailureDetector::new(&Timing::STANDARD, now_ms);
             let (mut listening_ms, mut silent_ms) = (0, 0);
             let mut before = NodeState::Up;
             for act in acts {

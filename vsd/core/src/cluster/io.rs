@@ -22,12 +22,15 @@ use vs_core::{
 };
 
 use super::view::{ClusterView, FullNodeReport};
-use crate::meta::{
-    command::Command,
-    kv::TableError,
-    layout_cache::LayoutCache,
-    table::{clock::LeaderTerm, rejection::Rejection, response::Response},
-    view::View,
+use crate::{
+    meta::{
+        command::Command,
+        kv::TableError,
+        layout_cache::LayoutCache,
+        table::{clock::LeaderTerm, rejection::Rejection, response::Response},
+        view::View,
+    },
+    timing::Timing,
 };
 
 /// The kind of work that wrote a replica.
@@ -168,6 +171,11 @@ pub trait NodeHost: ChunkSource {
     fn wall_ms(&self) -> u64;
 
     fn sleep(&self, wait: Duration) -> impl Future<Output = ()> + Send;
+
+    /// How long the long waits of this node are.
+    fn timing(&self) -> &Timing {
+        &Timing::STANDARD
+    }
 
     /// The state of the cluster as far as this node knows.
     fn cluster_view(&self) -> Arc<ClusterView>;

@@ -48,7 +48,6 @@ use crate::{
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// No rendition begins while a disk is this full: the rest is for repairs.
 const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
@@ -81,7 +80,7 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
         let Some((asset, job)) = next_job(node) else { continue };
         // a node without ffmpeg leaves the jobs to others
         let Ok(version) = encoder.version().await else {
-            node.sleep(RETRY_DELAY).await;
+            node.sleep(node.timing().encode_retry).await;
             continue;
         };
         let Ok(new) = NewTrack::begin(&host, asset, Some(job.id)).await else { continue };
@@ -97,7 +96,7 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
         } else {
             failures.insert(job.id, attempts);
             new.abort(None).await;
-            node.sleep(RETRY_DELAY).await;
+            node.sleep(node.timing().encode_retry).await;
         }
     }
 }

@@ -33,11 +33,10 @@ use crate::{
         },
         view::View,
     },
+    timing::Timing,
 };
 
 const SETTLE_DELAY: Duration = Duration::from_secs(1);
-/// How long the bytes by scheme width are cached.
-const WIDTHS_TTL: Duration = Duration::from_secs(60);
 
 /// A node as the leader sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,8 +58,9 @@ pub enum NextLayout {
 }
 
 /// Plans layouts during one leader term.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct LayoutPlanner {
+    timing: Timing,
     /// The nodes of the next layout, and since when they are wanted.
     pending_nodes: Option<(Vec<LayoutNode>, Duration)>,
     /// Nodes without a writable chunk directory, and since when.
@@ -70,6 +70,11 @@ pub struct LayoutPlanner {
 }
 
 impl LayoutPlanner {
+    #[must_use]
+    pub fn new(timing: Timing) -> Self {
+        Self { timing, pending_nodes: None, unusable_since: HashMap::new(), idle: IdleTracker::default(), widths: None }
+    }
+
     /// The next layout, if a change is due. `found` lists nodes without space for what is placed on them.
     ///
     /// # Errors
@@ -85,8 +90,11 @@ impl LayoutPlanner {
         let Some(current) = layouts.current(view)? else { return Ok(None) };
         let records = view.all_nodes()?;
         let desired = self.desired_nodes(view, &current, &records, &observe, now)?;
+
+        // Garbage collection asks twice before it deletes, with `drop.delay` between.
         let drop_delay = Duration::from_millis(view.setting(SettingName::DropDelay)?);
-        let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, drop_delay, now);
+        let gc_time = drop_delay * 2 + self.timing.gc_allowance;
+        let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, gc_time, now);
         let widths = if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
         let usage = records.iter().filter_map(|node| Some((node.id, observe(node.id).usage?)));
         let mut usage: BTreeMap<_, _> = usage.collect();
@@ -98,6 +106,7 @@ impl LayoutPlanner {
             &desired,
             &ClusterDisks { usage: &usage, is_settled: settled, widths: &widths },
         );
+
         if desired == current.nodes || desired.is_empty() {
             self.pending_nodes = None;
             return Ok(None);
@@ -151,7 +160,8 @@ impl LayoutPlanner {
     }
 
     fn widths(&mut self, view: &View<'_>, room: usize, now: Duration) -> Result<BTreeMap<usize, u64>, TableError> {
-        if let Some((widths, _)) = self.widths.as_ref().filter(|(_, at)| now.saturating_sub(*at) < WIDTHS_TTL) {
+        let ttl = self.timing.scheme_bytes_ttl;
+        if let Some((widths, _)) = self.widths.as_ref().filter(|(_, at)| now.saturating_sub(*at) < ttl) {
             return Ok(widths.clone());
         }
         let widths = bytes_by_scheme_width(view, room)?;

@@ -247,9 +247,6 @@ fn shares(weights: &[u32], width: usize) -> Vec<f64> {
     }
 }
 
-/// How long garbage collection may take after its delays.
-const GC_ALLOWANCE: Duration = Duration::from_secs(30);
-
 /// What stays the same while no data moves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct IdleSnapshot {
@@ -266,15 +263,15 @@ pub struct IdleTracker(Option<(IdleSnapshot, Duration)>);
 
 impl IdleTracker {
     /// Whether disk usage shows the effect of the layout of `epoch`: for long enough every asset has been placed by it,
-    /// or has waited for a full node while nothing was written. Long enough is when garbage collection, which asks
-    /// twice with `drop_delay` between, has deleted the old replicas. `epochs` are the layouts in use with the number
-    /// of their assets; `now` has any origin.
+    /// or has waited for a full node while nothing was written. Long enough is `gc_time`, in which garbage
+    /// collection deletes the old replicas. `epochs` are the layouts in use with the number of their assets; `now` has
+    /// any origin.
     pub fn update(
         &mut self,
         epoch: Epoch,
         epochs: &[(Epoch, u64)],
         found: &FullNodeReport,
-        drop_delay: Duration,
+        gc_time: Duration,
         now: Duration,
     ) -> bool {
         let behind: Vec<_> = epochs.iter().copied().filter(|(used, _)| *used != epoch).collect();
@@ -286,7 +283,7 @@ impl IdleTracker {
         let observe = IdleSnapshot { epoch, behind, lacks };
         let since = self.0.take().filter(|(before, _)| *before == observe).map_or(now, |(_, since)| since);
         self.0 = Some((observe, since));
-        now.saturating_sub(since) >= drop_delay * 2 + GC_ALLOWANCE
+        now.saturating_sub(since) >= gc_time
     }
 }
 
@@ -296,8 +293,8 @@ mod calm_tests {
 
     #[test]
     fn idle_after_no_movement_or_when_moves_are_blocked() {
-        let (delay, second) = (Duration::from_secs(10), Duration::from_secs(1));
-        let until = delay * 2 + GC_ALLOWANCE;
+        let second = Duration::from_secs(1);
+        let until = Duration::from_secs(50);
         let lack = |placed_bytes, written_bytes| FullNodeReport {
             nodes: BTreeMap::from([(NodeId(4), placed_bytes)]),
             written_bytes,
@@ -305,7 +302,7 @@ mod calm_tests {
         let (none, level, behind) = (FullNodeReport::default(), [(Epoch(3), 9)], [(Epoch(2), 4), (Epoch(3), 5)]);
         let mut calm = IdleTracker::default();
         let mut looks =
-            |epochs: &[(Epoch, u64)], found: &FullNodeReport, at| calm.update(Epoch(3), epochs, found, delay, at);
+            |epochs: &[(Epoch, u64)], found: &FullNodeReport, at| calm.update(Epoch(3), epochs, found, until, at);
         assert!(!looks(&level, &none, second) && !looks(&level, &none, until));
         assert!(looks(&level, &none, until + second));
         assert!(

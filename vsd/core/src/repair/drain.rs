@@ -35,8 +35,6 @@ use crate::{
 
 /// How often the jobs are checked.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// Backoff after the log rejects a step: the cause seldom clears soon, and every proposal contains a layout.
-const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 impl<S: NodeHost> Repairer<S> {
     /// Runs the jobs while this node leads.
@@ -48,7 +46,7 @@ impl<S: NodeHost> Repairer<S> {
                 refused.clear();
                 continue;
             }
-            refused.retain(|_, at| self.since(*at) < RETRY_DELAY);
+            refused.retain(|_, at| self.since(*at) < self.host.timing().node_job_retry);
             let open = |job: &JobRecord| job.is_node_job() && !job.state.is_over();
             let jobs = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
             for asset in jobs

@@ -115,11 +115,9 @@ fn job_kind(about: ActionTarget) -> JobKind {
 
 /// How often the cluster view is read.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// Shortest pause after a pass that found nothing to do, and the pause as a multiple of its duration.
-const IDLE_DELAY_MIN: Duration = Duration::from_secs(10);
+/// The pause after a pass that found nothing to do, as a multiple of its duration.
 const IDLE_DELAY_FACTOR: u32 = 20;
 /// The same after a pass that could not do everything.
-const RETRY_DELAY_MIN: Duration = Duration::from_secs(2);
 const RETRY_DELAY_FACTOR: u32 = 4;
 /// How long a pass works through its tasks before it reacts to changes in the cluster.
 const RESURVEY_AFTER_MIN: Duration = Duration::from_secs(1);
@@ -183,6 +181,7 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     async fn run_repairs(&self) {
+        let timing = self.host.timing();
         let mut term: Option<TermState> = None;
         let mut idle_until = Duration::ZERO;
         let mut seen = ClusterFingerprint::default();
@@ -204,15 +203,15 @@ impl<S: NodeHost> Repairer<S> {
             let took = self.since(started_at);
             let rest = match ended {
                 Ok(Some(PassOutcome::MoreWork)) => Duration::ZERO,
-                Ok(Some(PassOutcome::Blocked)) => RETRY_DELAY_MIN.max(took * RETRY_DELAY_FACTOR),
-                Ok(Some(PassOutcome::Idle)) => IDLE_DELAY_MIN.max(took * IDLE_DELAY_FACTOR),
+                Ok(Some(PassOutcome::Blocked)) => timing.repair_retry.max(took * RETRY_DELAY_FACTOR),
+                Ok(Some(PassOutcome::Idle)) => timing.repair_idle.max(took * IDLE_DELAY_FACTOR),
                 Ok(None) => {
                     self.step_down(&mut term);
                     Duration::ZERO
                 }
                 Err(error) => {
                     self.host.on_event(RepairEvent::PassFailed(&error));
-                    RETRY_DELAY_MIN
+                    timing.repair_retry
                 }
             };
             idle_until = self.host.now() + rest;
@@ -240,7 +239,7 @@ impl<S: NodeHost> Repairer<S> {
         }
         let Some(term) = term else { return Ok(None) };
         let started_at = self.host.now();
-        context.mark_full(term.recently_full(started_at));
+        context.mark_full(term.recently_full(started_at, self.host.timing().full_node_backoff));
         let failed = term.take_recent_failures(started_at);
         let survey = Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
         let survey_time = self.since(started_at);

@@ -33,7 +33,7 @@ use vs_core::{
 use super::{
     cluster_state::{LayoutHistory, PassContext, disk_reports_in, first_down_node},
     executor::{POLL_INTERVAL, Repairer},
-    migration_queue::{MigrationHistory, NextMigration, RETRY_DELAY},
+    migration_queue::{MigrationHistory, NextMigration},
     survey::{load_part, part_ids},
     verify::{AssetVerification, VerifyStep, required_replica},
 };
@@ -55,8 +55,7 @@ use crate::{
     upload::manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},
 };
 
-/// Shortest pause between two scans of all assets, and the pause as a multiple of the duration of a scan.
-const SCAN_DELAY_MIN: Duration = Duration::from_secs(5);
+/// The pause between two scans of all assets, as a multiple of the duration of a scan.
 const SCAN_DELAY_FACTOR: u32 = 20;
 /// How long a node may refuse a chunk: the restart of a node must not undo hours of work.
 const PUT_RETRY_BUDGET: Duration = Duration::from_secs(60);
@@ -116,12 +115,12 @@ impl<S: NodeHost> Repairer<S> {
                 Ok(rest) => rest,
                 Err(MigrationError::Failed(failure)) => {
                     self.host.on_event(RepairEvent::MigrationFailed(&failure));
-                    SCAN_DELAY_MIN
+                    self.host.timing().migration_scan
                 }
                 Err(MigrationError::JobEnded) => Duration::ZERO,
                 Err(MigrationError::Meta(error)) => {
                     self.host.on_event(RepairEvent::MigrationScanFailed(&error));
-                    SCAN_DELAY_MIN
+                    self.host.timing().migration_scan
                 }
             };
             self.host.sleep(rest).await;
@@ -130,19 +129,20 @@ impl<S: NodeHost> Repairer<S> {
 
     /// Migrates the next asset; returns the pause before the next scan.
     async fn migrate_one(&self, memory: &mut MigrationHistory) -> Result<Duration, MigrationError> {
+        let timing = self.host.timing();
         let Some((context, state)) = self.load_context().await? else {
             *memory = MigrationHistory::default();
-            return Ok(SCAN_DELAY_MIN);
+            return Ok(timing.migration_scan);
         };
         let started_at = self.host.now();
         let (asset, desired, job) = match self.next_to_migrate(&context, &state, memory).await? {
             NextMigration::Idle => {
-                memory.failed.retain(|_, at| self.since(*at) < RETRY_DELAY);
+                memory.failed.retain(|_, at| self.since(*at) < timing.migration_retry);
                 let pending = |asset| state.view().asset(asset).ok().flatten()?.pending;
                 memory
                     .pending_since
                     .retain(|(asset, version), _| pending(*asset).is_some_and(|is| is.version == *version));
-                return Ok(SCAN_DELAY_MIN.max(self.since(started_at) * SCAN_DELAY_FACTOR));
+                return Ok(timing.migration_scan.max(self.since(started_at) * SCAN_DELAY_FACTOR));
             }
             NextMigration::Rescan => return Ok(Duration::ZERO),
             NextMigration::Migrate(asset, desired, job) => (*asset, desired, job),
@@ -150,7 +150,7 @@ impl<S: NodeHost> Repairer<S> {
         let (Some(epochs), Some(layout)) =
             (context.layouts_since(asset.placement_epoch), context.current_layout().cloned())
         else {
-            return Ok(SCAN_DELAY_MIN);
+            return Ok(timing.migration_scan);
         };
         let begin =
             Command::VersionBegin { asset: asset.id, scheme: desired.scheme, epoch: layout.epoch, term: context.term };
@@ -166,9 +166,11 @@ impl<S: NodeHost> Repairer<S> {
                 return Err(Failure::from(refused).into());
             }
         };
-        let Response::Pending { version, ballot, scheme, epoch, .. } = started else { return Ok(SCAN_DELAY_MIN) };
+        let Response::Pending { version, ballot, scheme, epoch, .. } = started else {
+            return Ok(timing.migration_scan);
+        };
         // Never send nodes a log index older than the pending version's: garbage collection could delete its chunks.
-        let Some((context, state)) = self.load_context().await? else { return Ok(SCAN_DELAY_MIN) };
+        let Some((context, state)) = self.load_context().await? else { return Ok(timing.migration_scan) };
         let pending = PendingVersion { version, scheme, epoch, lease: None };
         let title = state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
         let what: String = format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
@@ -274,7 +276,8 @@ impl<S: NodeHost> Migration<'_, S> {
             };
             let states: Vec<_> = self.placed.iter().map(state).collect();
             let has_to_wait = step == VerifyStep::GiveUp || states.contains(&ReplicaState::Unknown);
-            let is_late = self.repairer.since(started_at) > Duration::from_millis(context.grace_ms) + RETRY_DELAY;
+            let is_late = self.repairer.since(started_at)
+                > Duration::from_millis(context.grace_ms) + self.repairer.host.timing().migration_retry;
             if states.contains(&ReplicaState::Missing) {
                 return Err(gone().into());
             }

@@ -29,9 +29,6 @@ use crate::{
     },
 };
 
-/// How long a failed migration waits. All other assets get their turn first.
-pub(super) const RETRY_DELAY: Duration = Duration::from_secs(60);
-
 /// The result of a scan.
 pub(super) enum NextMigration {
     /// All assets have their desired scheme, or cannot migrate now.
@@ -102,7 +99,7 @@ impl<S: NodeHost> Repairer<S> {
             (RedundancyPolicy::from_settings(view)?, view.cluster_time()?, view.setting(SettingName::DropDelay)?);
         let inputs = MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked };
         for id in inputs.open.iter().filter_map(|job| job.asset) {
-            let is_due = memory.failed.get(&id).is_none_or(|at| self.since(*at) >= RETRY_DELAY);
+            let is_due = memory.failed.get(&id).is_none_or(|at| self.since(*at) >= self.host.timing().migration_retry);
             if let Some(asset) = view.asset(id)?
                 && let Some(next) = self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
             {

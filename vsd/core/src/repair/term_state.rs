@@ -31,8 +31,6 @@ use crate::{
     rate::ThroughputWindow,
 };
 
-/// How long a node gets no chunks after it refused one for lack of space.
-const FULL_NODE_BACKOFF: Duration = Duration::from_secs(60);
 /// Most reasons for waiting that are shown.
 const LINES_MAX: usize = 20;
 
@@ -178,8 +176,9 @@ impl TermState {
         task.class() == TaskClass::Move && self.recent_failures.is_repair_retry_due(now, survey_time)
     }
 
-    pub(crate) fn recently_full(&mut self, now: Duration) -> Vec<NodeId> {
-        self.full_since.retain(|_, at| now.saturating_sub(*at) < FULL_NODE_BACKOFF);
+    /// The nodes that have refused a chunk for lack of space within the last `backoff`.
+    pub(crate) fn recently_full(&mut self, now: Duration, backoff: Duration) -> Vec<NodeId> {
+        self.full_since.retain(|_, at| now.saturating_sub(*at) < backoff);
         self.full_since.keys().copied().collect()
     }
 

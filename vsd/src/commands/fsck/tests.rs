@@ -7,6 +7,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, ClusterId, DirId},
 };
+use vsd_core::timing::Timing;
 use vsd_core::{
     meta::{
         Command,
@@ -57,6 +58,7 @@ async fn after_a_failed_sync(root: &Path) {
     let first = Command::Bootstrap { cluster, node: spec.clone(), dirs: vec![dir.clone()] };
     let options = MetaOptions {
         tls: Default::default(),
+        timing: Timing::STANDARD,
         dir: data.meta(),
         cluster,
         incarnation: 0,

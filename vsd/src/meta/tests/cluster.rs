@@ -1,6 +1,7 @@
 //! Several nodes in one process, over real connections.
 
 use tokio::{net::TcpListener, task::JoinHandle};
+use vs_core::state::NodeState;
 use vs_wire::v1::JoinRequest;
 
 use super::*;
@@ -183,6 +184,24 @@ async fn leadership_transfer_needs_no_election_timeout() {
     }
     let no_target = members[1].meta().transfer_leadership(Some(NodeId(9))).await;
     assert!(matches!(no_target, Err(MetaError::NoTransferTarget { .. })), "{no_target:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_leader_judges_nobody_by_what_it_saw_as_a_follower() {
+    let mut members = start_three().await;
+    members[2].stop().await;
+    let silent = members[2].node;
+
+    // So long has the second node run without a heartbeat from the third, as any follower does.
+    tokio::time::sleep(Timing::STANDARD.down_after).await;
+
+    for member in [&members[1], &members[0]] {
+        let meta = member.meta();
+        meta.transfer_leadership(Some(member.node)).await.expect("transferred");
+        wait_until("it leads", || meta.leader_term().is_some()).await;
+
+        assert_eq!(meta.inner.monitor.liveness(silent), (NodeState::Up, 0), "as {} sees it", member.node);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

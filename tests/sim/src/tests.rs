@@ -1,0 +1,79 @@
+//! The simulator's tests. They are part of the library, so that `make test` compiles the simulator once.
+
+use std::{sync::Mutex, time::Duration};
+
+use crate::{
+    case::{Act, Case, Shape},
+    media_file::MediaFile,
+    run::{each, run},
+    trace::Tracing,
+};
+
+/// As in the program: a simulated cluster makes many small allocations.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// Seeds in every test run.
+const SEEDS: u64 = 200;
+/// Seeds that found bugs: an endless loop in the player, and failed deletes that took effect after a repair of the
+/// disk.
+const FOUND: [u64; 3] = [407, 14_134, 18_120];
+/// Seeds whose trace is compared between two runs.
+const GATE: u64 = 10;
+
+/// The same seed gives the same trace.
+#[test]
+fn the_same_seed_gives_the_same_trace() {
+    for seed in 0..GATE {
+        let trace = || run(Case::new(seed), Tracing::Kept).trace;
+        let (first, again) = (trace(), trace());
+        let differs = first.iter().zip(&again).position(|(a, b)| a != b);
+        if let Some(at) = differs {
+            panic!("seed {seed} differs in line {at}:\n{}\n{}", first[at], again[at]);
+        }
+        assert_eq!(first.len(), again.len(), "seed {seed}");
+        assert!(first.len() > 100, "the trace of seed {seed} is too short");
+    }
+}
+
+/// Parts of the copied track are committed when copying turns out to be impossible.
+#[test]
+fn upload_falls_back_when_copying_fails_midway() {
+    let seed = 3;
+    let file = (1..).find(|file| MediaFile::new(seed, *file).ends_inside()).expect("some seed has such a video");
+    let shape = Shape { machines: 3, ..Case::new(seed).shape };
+    let acts = vec![(Duration::from_secs(1), Act::Upload { file, node: 0, redundancy: 3 })];
+    let outcome = run(Case { seed, shape, faults: Vec::new(), acts, mutant: None }, Tracing::Kept);
+    assert_eq!((outcome.violations, outcome.counts.uploads_promised), (Vec::new(), 1));
+    assert!(outcome.trace.iter().any(|line| line.contains("Fallback")), "it was copied");
+}
+
+#[test]
+fn nothing_that_was_promised_is_broken() {
+    let failed = Mutex::new(Vec::new());
+    let look = |seed| {
+        let case = Case::new(seed);
+        let command = case.command();
+        if let Some(first) = run(case, Tracing::Off).violations.first() {
+            let line = format!("{command}: {} {}", first.id, first.what);
+            failed.lock().expect("no panic before").push(line);
+        }
+        true
+    };
+    each(0..SEEDS, 2, look);
+    for seed in FOUND {
+        look(seed);
+    }
+    let failed = failed.into_inner().expect("no panic");
+    assert!(failed.is_empty(), "{}", failed.join("\n"));
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn every_common_mutant_is_caught() {
+    use crate::{args::mutants, run::caught_by};
+
+    let mut missed = mutants("common").expect("this build has mutants");
+    missed.retain(|mutant| caught_by(*mutant, 0..SEEDS, 1).is_none());
+    assert!(missed.is_empty(), "{missed:?} are not caught within {SEEDS} seeds");
+}

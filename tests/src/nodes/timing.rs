@@ -1,0 +1,21 @@
+//! Whether the nodes of a test wait as long as real ones do.
+
+use std::process::Command;
+
+/// The long waits of a node, which `vsd/core/src/timing.rs` lists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timing {
+    /// Those of a real node, for tests of how long a failure is felt.
+    Standard,
+    /// For all other tests.
+    Short,
+}
+
+impl Timing {
+    /// Makes every node that this command starts use these waits.
+    pub fn apply_to(self, command: &mut Command) {
+        if self == Self::Short {
+            command.env("VS_TEST_TIMING", "short");
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! Clusters of an earlier build and this one, upgraded one node at a time and taken back: `make mixed`.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::atomic::{AtomicBool, AtomicU64},
+    thread,
+};
+
+use serde_json::{Value, json};
+use vs_tests::{
+    Cluster, Tools,
+    load::{StopOnDrop, await_progress, repeat},
+    media::{Clip, numbered},
+    program, sha256,
+    storage::{Video, await_healthy},
+    wait::poll_slowly,
+};
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
+    let old = programs_named_by("VS_OLD_PROGRAMS");
+    let mut cluster =
+        Cluster::start_with(3, &["metadata.snapshot_entries=100"], |_, node| node.set_program(old.join("vsd")));
+    let upgrade = |cluster: &mut Cluster, at: usize| {
+        cluster.terminate(at);
+        cluster.node_mut(at).set_program(program::path("vsd"));
+        cluster.restart(at);
+        cluster.await_voters();
+    };
+    let old_vsctl = |cluster: &Cluster, at: usize, line: &str| {
+        cluster.tools(at).shell(&format!("{} -e {} {line}", old.join("vsctl").display(), cluster.node(at).addr()))
+    };
+    let mut videos = Vec::new();
+    let mut store = |cluster: &Cluster, at: usize| {
+        let file = numbered(Clip::Short, videos.len() as u64, &cluster.work_dir());
+        videos.push(Video::store_when_available(cluster.tools(at), &file));
+    };
+    store(&cluster, 0);
+    upgrade(&mut cluster, 0);
+    for leader in ["n2", "n1"] {
+        let _ = cluster.any_node().vsctl(&["cluster", "transfer", leader]).ok();
+        for at in [0, 2] {
+            store(&cluster, at);
+            // one build stores a sentence for this, the other a code
+            old_vsctl(&cluster, at, "video edit @last --title x --if-revision 9")
+                .fails(6, "VS-E0601")
+                .says(&["revision 1"]);
+        }
+    }
+    let _ = cluster.tools(0).vsctl(&["repair", "pause"]).ok();
+    let _ = cluster.tools(0).vsctl(&["repair", "resume"]).ok();
+
+    // an old node joins from the snapshot of a new one
+    let _ = cluster.tools(0).vsctl(&["cluster", "snapshot"]).ok();
+    let late = cluster.add_with(|_, node| node.set_program(old.join("vsd")));
+    old_vsctl(&cluster, late, "job ls --all --stale").ok().says(&["repair"]);
+
+    upgrade(&mut cluster, 1);
+    cluster.tools(0).vsctl(&["status"]).ok().says(&["n3 runs an older vsd"]);
+    cluster.terminate(1);
+    cluster.node(1).vsd(&["rejoin", cluster.advertised_addr(0)]).fails(13, "VS-E1301").says(&["n3 runs an older vsd"]);
+    cluster.restart(1);
+    store(&cluster, 2);
+
+    upgrade(&mut cluster, 2);
+    upgrade(&mut cluster, late);
+    store(&cluster, late);
+    let newest_first: String = videos.iter().rev().map(|video| format!("{}\n", video.id)).collect();
+    poll_slowly("the index by age", || (cluster.tools(2).vsctl(&["ls", "-q"]).out() == newest_first).then_some(()));
+    await_healthy(cluster.tools(0), &videos.iter().collect::<Vec<_>>());
+    videos.iter().for_each(|video| video.assert_downloads(cluster.tools(1), &[]));
+    cluster.assert_replicas_agree();
+
+    cluster.terminate(late);
+    fs::remove_dir_all(cluster.node(late).data_dir()).expect("the folder is removed");
+    cluster.node_mut(late).set_program(old.join("vsd"));
+    cluster
+        .node(late)
+        .vsd(&["serve", "--join", cluster.advertised_addr(0)])
+        .fails(13, "VS-E1301")
+        .says(&["upgrade it"]);
+}
+
+/// The `vsd` of the release before this one.
+fn previous_vsd() -> PathBuf {
+    programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsd")
+}
+
+/// The folder of an earlier build.
+fn programs_named_by(variable: &str) -> PathBuf {
+    std::env::var_os(variable).unwrap_or_else(|| panic!("{variable} names no earlier build; run `make mixed`")).into()
+}
+
+/// Restarts a node with another build.
+fn switch(cluster: &mut Cluster, at: usize, vsd: &Path) {
+    cluster.terminate(at);
+    cluster.node_mut(at).set_program(vsd.to_owned());
+    cluster.restart(at);
+    cluster.await_voters();
+}
+
+/// Waits for this cluster version and these versions of the nodes, and returns the status.
+#[track_caller]
+fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
+    let nodes: Value = nodes.iter().zip(1..).map(|(version, nth)| (format!("n{nth}"), json!(version))).collect();
+    poll_slowly(&format!("the versions {cluster} and {nodes}"), || {
+        let output = tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]);
+        (output.code == 0)
+            .then(|| output.json())
+            .filter(|status| status["cluster_version"] == cluster && status["nodes"] == nodes)
+    })
+}
+
+/// Requires that the release before does not start on a node, and that this build then still does.
+#[track_caller]
+fn assert_no_way_back(cluster: &mut Cluster, at: usize, old: &Path) {
+    poll_slowly("the node to know the version", || {
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&8.0)).then_some(())
+    });
+    cluster.terminate(at);
+    cluster.node_mut(at).set_program(old.to_owned());
+    cluster.node(at).vsd(&["serve"]).fails(13, "VS-E1301").says(&["the cluster needs 8"]);
+    cluster.node_mut(at).set_program(program::path("vsd"));
+    cluster.restart(at);
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished() {
+    let old = previous_vsd();
+    let (new, mut cluster) =
+        (program::path("vsd"), Cluster::start_with(3, &[], |_, node| node.set_program(old.clone())));
+    let (tools, work_dir) = (cluster.any_node(), cluster.work_dir());
+    let store = |number| Video::store_when_available(&tools, &numbered(Clip::Short, number, &work_dir));
+    let film = Video::store(&tools, &numbered(Clip::Standard, 0, &work_dir), &[]);
+    await_healthy(&tools, &[&film]);
+    let (is_stopped, reads, mut videos) = (AtomicBool::new(false), AtomicU64::new(0), vec![film.clone()]);
+    thread::scope(|scope| {
+        let _stop = StopOnDrop(&is_stopped);
+        let reader = [scope.spawn(repeat(&is_stopped, &reads, |_| {
+            assert_eq!(tools.download(&film.id, &work_dir.join("read")), sha256(&film.path));
+            film.assert_plays(&tools, &[]);
+        }))];
+        switch(&mut cluster, 0, &new);
+        let upgraded = cluster.tools(0).clone();
+        assert_eq!(await_versions(&upgraded, 7, &[8, 7, 7])["raised_at"], Value::Null);
+        upgraded.vsctl(&["cluster", "upgrade", "status"]).ok().says(&["upgrade n2 n3", "possible until"]);
+        upgraded.vsctl(&["cluster", "upgrade", "finish", "--yes"]).fails(6, "VS-E0601").says(&["older vsd"]);
+        upgraded.vsctl(&["doctor"]).says(&["upgrade the older nodes"]);
+        videos.push(store(1));
+
+        [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
+        let status = await_versions(&upgraded, 7, &[8, 8, 8]);
+        assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
+        videos.push(store(2));
+        // all that the new release writes, the old one must read
+        for line in ["backup create b", "doctor --fix", "cluster snapshot", "rename @last Renamed"] {
+            tools.vsctl(&line.split(' ').collect::<Vec<_>>());
+        }
+        await_progress(&[&reads], &reader);
+
+        [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
+        assert_eq!(await_versions(&upgraded, 7, &[8, 7, 7])["raised_at"], Value::Null);
+        switch(&mut cluster, 0, &old);
+        videos.push(store(3));
+        assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
+        cluster.assert_replicas_agree();
+
+        [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
+        await_versions(&upgraded, 7, &[8, 8, 8]);
+        let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
+        assert_eq!(await_versions(&upgraded, 8, &[8, 8, 8])["can_go_back"], false);
+        assert_no_way_back(&mut cluster, 1, &old);
+        await_progress(&[&reads], &reader);
+    });
+    await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
+    videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
+    cluster.assert_replicas_agree();
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_way_back_ends_after_the_delay() {
+    let old = previous_vsd();
+    let mut cluster = Cluster::start_with(1, &[], |_, node| node.set_program(old.clone()));
+    let video = Video::store(cluster.tools(0), &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
+    cluster.terminate(0);
+    // for this build only: the release before refuses a key that it does not know
+    let delayed = cluster.work_dir().join("delayed-vsd");
+    let script =
+        format!("#!/bin/sh\nexec '{}' \"$@\" --set metadata.upgrade_delay=2s\n", program::path("vsd").display());
+    let _ = program::run_with(program::bare("install").arg("/dev/stdin").arg(&delayed), script.as_bytes()).ok();
+    cluster.node_mut(0).set_program(delayed);
+    cluster.restart(0);
+    assert_eq!(await_versions(cluster.tools(0), 8, &[8])["can_go_back"], false);
+    assert_no_way_back(&mut cluster, 0, &old);
+    video.assert_reads(cluster.tools(0));
+}

@@ -1,0 +1,228 @@
+//! Data directories and snapshots of earlier releases can be opened, read and extended. Each has a folder in
+//! `tests/fixtures/`.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    net::TcpListener,
+    path::{Path, PathBuf},
+};
+
+use nix::sys::signal::Signal;
+use serde_json::Value;
+use tempfile::TempDir;
+use vs_tests::{
+    Cluster, Node, Tools,
+    claim::Claim,
+    media::{Clip, ffmpeg::assert_indexed, numbered},
+    program::{self, vsd},
+    repo,
+    storage::{Video, await_ids_healthy},
+    wait::poll_slowly,
+};
+
+/// The nodes of a stored cluster must keep their addresses to find one another, so one test at a time claims them.
+const ADDRESSES: &str = "addresses of the stored clusters";
+
+fn fixtures() -> Vec<PathBuf> {
+    let fixtures = fs::read_dir(repo::root().join("tests/fixtures")).expect("the folder is readable");
+    let fixtures: Vec<_> = fixtures
+        .map(|entry| entry.expect("the entry is readable").path())
+        .filter(|path| path.join("five-nodes.tar.gz").exists())
+        .collect();
+    assert!(!fixtures.is_empty(), "there are fixtures");
+    fixtures
+}
+
+/// Unpacks a fixture, and returns what it must show.
+fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
+    eprintln!("{name} of {}", fixture.display());
+    let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
+    let archive = fixture.join(name).with_extension("tar.gz");
+    let _ = program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
+    let expected = fs::read(fixture.join("expected.json")).expect("the file is readable");
+    let expected: Value = serde_json::from_slice(&expected).expect("it is JSON");
+    (stored, expected[name].clone())
+}
+
+/// The nodes of a stored cluster, not started yet; `None` when one of their addresses is in use.
+fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
+    let addrs: Vec<_> =
+        expected["nodes"].as_object().expect("nodes are an object").iter().map(|(id, addr)| (id, text(addr))).collect();
+    if let Some((_, taken)) = addrs.iter().find(|(_, addr)| TcpListener::bind(addr).is_err()) {
+        eprintln!("skipped: {taken} is in use");
+        return None;
+    }
+    let node = |(id, addr): (&String, &str)| {
+        let node = Node::at(stored.path().join(format!("home-of-{id}")), addr);
+        fs::rename(stored.path().join(id), node.data_dir()).expect("the file is renamed");
+        node
+    };
+    Some(addrs.into_iter().map(node).collect())
+}
+
+/// Starts nodes that need one another to be ready.
+fn start(nodes: &mut [Node]) -> Tools {
+    nodes.iter_mut().for_each(Node::launch);
+    nodes.iter_mut().for_each(Node::await_ready);
+    let tools = nodes[0].tools().clone();
+    tools.await_available();
+    tools
+}
+
+/// Requires that a node stops and that its data directory is clean.
+#[track_caller]
+fn assert_stops_clean(node: &mut Node) {
+    assert_eq!(node.stop(Signal::SIGTERM), 143);
+    let _ = vsd(&["fsck", "--deep"], &node.data_dir()).ok();
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_else(|| panic!("not text: {value}"))
+}
+
+fn items(value: &Value) -> &[Value] {
+    value.as_array().unwrap_or_else(|| panic!("not a list: {value}"))
+}
+
+/// The stored videos with this status.
+fn videos<'a>(expected: &'a Value, status: &str) -> Vec<&'a Value> {
+    items(&expected["videos"]).iter().filter(|video| video["shown"]["status"] == status).collect()
+}
+
+/// A value without the keys that the release did not have.
+fn with_keys_of(shown: &Value, expected: &Value) -> Value {
+    match (shown, expected) {
+        (Value::Object(shown), Value::Object(expected)) => expected
+            .iter()
+            .filter_map(|(key, expected)| Some((key.clone(), with_keys_of(shown.get(key)?, expected))))
+            .collect(),
+        (Value::Array(shown), Value::Array(expected)) => {
+            let item = |(at, item): (usize, &Value)| {
+                expected.get(at).map_or(item.clone(), |expected| with_keys_of(item, expected))
+            };
+            shown.iter().enumerate().map(item).collect()
+        }
+        _ => shown.clone(),
+    }
+}
+
+/// Requires that videos and settings are shown as before.
+#[track_caller]
+fn assert_shows(tools: &Tools, expected: &Value) {
+    for status in ["ready", "trashed"] {
+        let listed = tools.ls(&["--filter", &format!("status={status}")]);
+        let listed: BTreeSet<_> = listed.iter().map(|video| text(&video["id"])).collect();
+        let videos = videos(expected, status);
+        assert_eq!(listed, videos.iter().map(|video| text(&video["shown"]["id"])).collect::<BTreeSet<_>>());
+        for shown in videos.iter().map(|video| &video["shown"]) {
+            assert_eq!(with_keys_of(&tools.show(text(&shown["id"])), shown), *shown);
+        }
+    }
+    for setting in items(&expected["settings"]) {
+        let shown = tools.vsctl(&["settings", "get", text(&setting["name"]), "-o", "json"]).ok().json();
+        assert_eq!(with_keys_of(&shown, setting), *setting);
+    }
+}
+
+/// Requires that every video downloads and plays as before.
+#[track_caller]
+fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
+    for video in videos(expected, "ready") {
+        let id = text(&video["shown"]["id"]);
+        assert_eq!(tools.download(id, &work_dir.join("back")), video["shown"]["sha256"]);
+        let report = tools.vsplay(&[id, "--headless", "--no-clock", "--report", "-"]).ok().json();
+        assert_eq!(with_keys_of(&report["tracks"], &video["played"]), video["played"]);
+    }
+}
+
+/// Waits until every track has its fragment index.
+#[track_caller]
+fn await_indexed(tools: &Tools, expected: &Value) {
+    for id in videos(expected, "ready").iter().map(|video| text(&video["shown"]["id"])) {
+        for track in
+            items(&tools.show(id)["tracks"]).iter().filter(|track| track["kind"] == "video" || track["kind"] == "audio")
+        {
+            let name = text(&track["name"]);
+            poll_slowly("the index", || (tools.vsctl(&["show", id, "--fragments", name]).code == 0).then_some(()));
+            assert_indexed(tools, id, name);
+        }
+    }
+}
+
+/// Restores the videos in the trash and uploads another one. Returns the ids of all videos.
+#[track_caller]
+fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<String> {
+    for shown in videos(expected, "trashed").iter().map(|video| &video["shown"]) {
+        let id = text(&shown["id"]);
+        let _ = tools.vsctl(&["video", "restore", id]).ok();
+        assert_eq!(tools.show(id)["status"], "ready");
+        assert_eq!(tools.download(id, &work_dir.join("back")), shown["sha256"]);
+    }
+    let another = Video::store(tools, &numbered(Clip::Short, 1, work_dir), &[]);
+    another.assert_reads(tools);
+    let stored = items(&expected["videos"]).iter().map(|video| text(&video["shown"]["id"]).to_owned());
+    stored.chain([another.id]).collect()
+}
+
+#[test]
+fn a_stored_node_can_be_opened_at_another_address_and_extended() {
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "one-node");
+        let mut cluster = Cluster::start_with(1, &[], |_, node| {
+            fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
+        });
+        let (tools, work_dir) = (cluster.tools(0).clone(), cluster.work_dir());
+        assert_shows(&tools, &expected);
+        assert_reads(&tools, &expected, &work_dir);
+        await_indexed(&tools, &expected);
+        let _ = restore_and_upload(&tools, &expected, &work_dir);
+        assert_stops_clean(cluster.node_mut(0));
+    }
+}
+
+#[test]
+fn a_stored_cluster_can_be_opened_and_extended() {
+    let _claim = Claim::wait_for(ADDRESSES);
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "five-nodes");
+        let Some(mut nodes) = nodes(&stored, &expected) else { continue };
+        let (tools, work_dir) = (start(&mut nodes), nodes[0].work_dir());
+        assert_shows(&tools, &expected);
+        assert_reads(&tools, &expected, &work_dir);
+        await_indexed(&tools, &expected);
+        await_ids_healthy(&tools, &restore_and_upload(&tools, &expected, &work_dir), |_| true);
+        let _ = tools.vsctl(&["cluster", "verify"]).ok();
+        nodes.iter_mut().for_each(assert_stops_clean);
+    }
+}
+
+#[test]
+fn three_of_five_stored_nodes_can_be_opened() {
+    let _claim = Claim::wait_for(ADDRESSES);
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "five-nodes");
+        let Some(mut nodes) = nodes(&stored, &expected) else { continue };
+        let tools = start(&mut nodes[2..]);
+        assert_shows(&tools, &expected);
+        assert_reads(&tools, &expected, &nodes[2].work_dir());
+    }
+}
+
+#[test]
+fn a_stored_metadata_snapshot_can_be_loaded() {
+    let _claim = Claim::wait_for(ADDRESSES);
+    for fixture in fixtures() {
+        let (stored, expected) = unpack(&fixture, "five-nodes");
+        let Some(nodes) = nodes(&stored, &expected) else { continue };
+        let file = stored.path().join("snapshot");
+        let file = file.to_str().expect("the path is UTF-8");
+        let info = program::run(program::bare(program::path("vsd")).args(["snapshot", "info", file, "--json"]));
+        assert_eq!(with_keys_of(&info.ok().json(), &expected["snapshot"]), expected["snapshot"]);
+
+        // it replaces the first node, without the others
+        let mut node = Node::at(stored.path().join("loaded"), nodes[0].addr());
+        let _ = vsd(&["snapshot", "load", file], &node.data_dir()).ok();
+        assert_shows(&start(std::slice::from_mut(&mut node)), &expected);
+    }
+}

@@ -1,0 +1,271 @@
+//! Fuzzes the decoders of superblocks and manifests with mutations of valid input.
+//!
+//! Each decoder has a corpus in `tests/fuzz/corpus/`, to which golden files belong too. Every run decodes all of it,
+//! then mutations, half of them with valid checksums: a few thousand, or as many as `VS_FUZZ_MINUTES` allows. An input
+//! that fails is added to the corpus. `VS_FIX=1` adds what the encoders write now; nothing is ever removed, because
+//! later releases must read it.
+//!
+//! A decoder must not panic, must not allocate much more than the size of its input, and what it accepts must encode to
+//! the same value.
+
+use std::{
+    fs,
+    panic::{AssertUnwindSafe, catch_unwind},
+    path::PathBuf,
+    time::{Duration, Instant},
+};
+
+use vs_core::{
+    codec,
+    hash::Hash,
+    id::{AssetId, Ballot, Epoch, NodeId, Version},
+    layout::Scheme,
+    manifest::{ChunkRef, ManifestHead, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track, TrackKind},
+};
+use vs_tests::{mutate::mutate, random::Rng, repo};
+use vsd_core::testing::fuzz::Decoder;
+
+/// Accepted mutations that are mutated again.
+const POOL_MAX: usize = 256;
+/// Bytes that a decoder may allocate for any input: fixed buffers and initial capacities.
+const ALLOCATED_BYTES: u64 = 8 << 20;
+/// The same for each byte of its input.
+const ALLOCATED_PER_BYTE: u64 = 64;
+
+/// Replaces the checksums by valid ones.
+type FixChecksums = Box<dyn Fn(&mut [u8])>;
+/// Whether the decoder accepts the bytes; panics when it breaks a rule.
+type Accepts = Box<dyn Fn(&[u8]) -> bool>;
+
+/// A decoder with its input.
+struct Target {
+    name: &'static str,
+    /// Mutations in a run without a time limit.
+    runs: u32,
+    samples: Vec<Vec<u8>>,
+    /// Whether a file of the repository is a golden file of this decoder.
+    golden: fn(&str) -> bool,
+    fix_checksums: FixChecksums,
+    accepts: Accepts,
+}
+
+#[test]
+fn file_headers() {
+    superblock(Decoder::FileHeader, 20_000).run();
+}
+
+#[test]
+fn records() {
+    superblock(Decoder::Record, 50_000).run();
+}
+
+#[test]
+fn footers() {
+    superblock(Decoder::Footer, 50_000).run();
+}
+
+#[test]
+fn superblocks() {
+    superblock(Decoder::Superblock, 2_000).run();
+}
+
+#[test]
+fn manifest_parts() {
+    let samples = [part(1, 1), part(7, 3), part(40, 12)].map(|part| part.encode().0).into();
+    manifest("manifest-part", samples, |name| name.contains("/golden/part-"), accepts_part).run();
+}
+
+#[test]
+fn manifest_heads() {
+    let samples = [head(1), head(5)].map(|head| codec::encode(&head)).into();
+    manifest("manifest-head", samples, |name| name.contains("/golden/head-"), accepts_head).run();
+}
+
+fn superblock(decoder: Decoder, runs: u32) -> Target {
+    let is_image: fn(&str) -> bool = |name| name.contains("/golden/") && name.ends_with(".vsb");
+    Target {
+        name: decoder.name(),
+        runs,
+        samples: decoder.samples(),
+        golden: if decoder == Decoder::Superblock { is_image } else { |_| false },
+        fix_checksums: Box::new(move |bytes| decoder.fix_checksums(bytes)),
+        accepts: Box::new(move |bytes| decoder.accepts(bytes)),
+    }
+}
+
+fn manifest(name: &'static str, samples: Vec<Vec<u8>>, golden: fn(&str) -> bool, accepts: fn(&[u8]) -> bool) -> Target {
+    Target { name, runs: 20_000, samples, golden, fix_checksums: Box::new(|_| {}), accepts: Box::new(accepts) }
+}
+
+fn accepts_part(bytes: &[u8]) -> bool {
+    let Ok(part) = Part::decode(bytes) else { return false };
+    let (again, name) = part.encode();
+    assert_eq!(name, Hash::of(&again));
+    // other forms of integers and another order of names are accepted too, so the length may differ
+    if again.len() <= vs_core::limit::PART_BYTES_MAX {
+        let decoded = Part::decode(&again).expect("encoded values can be decoded");
+        assert!((decoded.encode().0, &decoded) == (again, &part), "decoded differently: {part:?}");
+    }
+    true
+}
+
+fn accepts_head(bytes: &[u8]) -> bool {
+    let Ok(head) = codec::decode::<ManifestHead>(bytes) else { return false };
+    let again = codec::encode(&head);
+    let decoded: ManifestHead = codec::decode(&again).expect("encoded values can be decoded");
+    assert!((codec::encode(&decoded), &decoded) == (again, &head), "decoded differently: {head:?}");
+    true
+}
+
+impl Target {
+    fn run(self) {
+        let mut rng = Rng::new();
+        let mut pool = self.corpus();
+        let (started, limit) = (Instant::now(), minutes());
+        let mut accepted = 0;
+        let continues = |runs: u32| limit.map_or(runs < self.runs, |limit| started.elapsed() < limit);
+        let mut runs = 0;
+        while continues(runs) {
+            runs += 1;
+            let mut input = pool[rng.index(pool.len())].clone();
+            mutate(&mut input, &pool, &mut rng);
+            if rng.below(2) == 0 {
+                (self.fix_checksums)(&mut input);
+            }
+            if self.check(&input) {
+                accepted += 1;
+                if pool.len() < POOL_MAX {
+                    pool.push(input);
+                } else {
+                    let at = rng.index(POOL_MAX);
+                    pool[at] = input;
+                }
+            }
+        }
+        eprintln!("{}: {runs} inputs, {accepted} accepted", self.name);
+        assert!(accepted > 0, "some mutations must pass the checks");
+    }
+
+    /// The corpus and the golden files, which are all checked. What an encoder has written must be accepted.
+    fn corpus(&self) -> Vec<Vec<u8>> {
+        let folder = self.folder();
+        let missing = self.samples.iter().filter(|sample| !folder.join(kept_name("real", sample)).exists());
+        let missing: Vec<_> = missing.collect();
+        if std::env::var_os("VS_FIX").is_some() {
+            fs::create_dir_all(&folder).expect("the folder is created");
+            for sample in missing {
+                fs::write(folder.join(kept_name("real", sample)), sample).expect("the file is written");
+            }
+        } else {
+            assert!(missing.is_empty(), "{}: run `make fix`: the corpus lacks what the encoders write", self.name);
+        }
+        let kept = fs::read_dir(&folder)
+            .expect("the folder is readable")
+            .map(|entry| entry.expect("the entry is readable").path());
+        let golden = repo::files().into_iter().filter(|name| (self.golden)(name)).map(|name| repo::root().join(name));
+        let mut paths: Vec<_> = kept.chain(golden).collect();
+        paths.sort();
+        let read = |path: PathBuf| {
+            let bytes = fs::read(&path).expect("the file is readable");
+            let accepted = self.check(&bytes);
+            let is_found = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("found-"));
+            assert!(accepted || is_found, "{} is not accepted any more", path.display());
+            bytes
+        };
+        paths.into_iter().map(read).collect()
+    }
+
+    /// Whether an input is accepted. One that fails is added to the corpus.
+    fn check(&self, input: &[u8]) -> bool {
+        let mut accepted = None;
+        let run = || (self.accepts)(input);
+        let used = allocation_counter::measure(|| accepted = catch_unwind(AssertUnwindSafe(run)).ok());
+        let allowed = ALLOCATED_BYTES + ALLOCATED_PER_BYTE * input.len() as u64;
+        if let Some(accepted) = accepted.filter(|_| used.bytes_max <= allowed) {
+            return accepted;
+        }
+        let name = kept_name("found", input);
+        fs::write(self.folder().join(&name), input).expect("the file is written");
+        let why = if accepted.is_some() { "allocates too much memory" } else { "panics or breaks a rule" };
+        let test = std::thread::current().name().unwrap_or_default().to_owned();
+        panic!(
+            "an input of {} bytes {why} ({} bytes allocated); saved as tests/fuzz/corpus/{}/{name}\n\
+             run it again: make test ONLY={test}",
+            input.len(),
+            used.bytes_max,
+            self.name
+        );
+    }
+
+    fn folder(&self) -> PathBuf {
+        repo::root().join("tests/fuzz/corpus").join(self.name)
+    }
+}
+
+fn kept_name(kind: &str, bytes: &[u8]) -> String {
+    format!("{kind}-{}.bin", Hash::of(bytes).short())
+}
+
+/// The time for each decoder, if it is given.
+fn minutes() -> Option<Duration> {
+    let minutes = std::env::var("VS_FUZZ_MINUTES").ok()?;
+    let minutes: f64 = minutes.parse().unwrap_or_else(|error| panic!("VS_FUZZ_MINUTES={minutes}: {error}"));
+    Some(Duration::from_secs_f64(minutes * 60.0))
+}
+
+fn chunk(no: u32) -> ChunkRef {
+    ChunkRef { hash: Hash::of(&no.to_le_bytes()), bytes: 1 + no * 1000 }
+}
+
+fn part(segments: u32, chunks: u32) -> Part {
+    let segment = |no: u32| Segment {
+        start_us: u64::from(no) * 10_000_000,
+        duration_us: 10_000_000,
+        chunks: (no..no + chunks).map(chunk).collect(),
+    };
+    let misplaced = |no: u32| MisplacedReplica {
+        chunk: chunk(no).hash,
+        location: NodeId(u64::from(no)),
+        handoff: Some(NodeId(9)).filter(|_| no > 1),
+    };
+    Part {
+        track: "v0".to_owned(),
+        index: 3,
+        first_segment: 300,
+        segments: (0..segments).map(segment).collect(),
+        parity: (1..chunks).map(|no| StripeParity { stripe: u64::from(no), chunks: vec![chunk(no)] }).collect(),
+        misplaced: (1..chunks).map(misplaced).collect(),
+    }
+}
+
+fn head(tracks: u32) -> ManifestHead {
+    let track = |no: u32| Track {
+        name: format!("a{no}-eng"),
+        kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle][no as usize % 4],
+        codec: "opus".to_owned(),
+        language: Some("eng".to_owned()).filter(|_| no > 0),
+        transcoded_from: Some("wmav2".to_owned()).filter(|_| no > 1),
+        width: 1920 * no,
+        height: 1080,
+        fps_milli: 23_976,
+        sample_rate: 48_000,
+        channels: 2,
+        duration_us: 90_000_000,
+        bytes: 1 << 33,
+        segments: 9,
+        chunks: 4_100,
+        parity_bytes: 0,
+        init: vec![7; 40],
+        sha256: Hash::of(b"track"),
+        ballot: Ballot(2),
+        parts: vec![PartRef { hash: Hash::of(b"part"), bytes: 4_000, first_segment: 0, segments: 9 }],
+    };
+    let scheme = if tracks > 1 { Scheme::Erasure { data: 3, parity: 2 } } else { Scheme::Replicate(3) };
+    ManifestHead {
+        asset: AssetId(5),
+        version: Version(1),
+        scheme,
+        placement_epoch: Epoch(4),
+        tracks: (0..tracks).map(track).collect(),
+    }
+}

@@ -1,0 +1,3 @@
+//! Decoders of stored bytes. These tests start no node.
+
+mod fuzz;

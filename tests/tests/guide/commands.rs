@@ -1,0 +1,300 @@
+//! Every `vsd`, `vsctl` and `vsplay` command of the README and the guide is run, page by page, on a cluster of its own.
+
+use std::{fs, os::unix::process::CommandExt, thread, time::Duration};
+
+use clap::error::ErrorKind;
+use nix::{
+    sys::signal::{Signal, killpg},
+    unistd::Pid,
+};
+use vs_tests::{
+    Cluster, Dev, Tools,
+    claim::free_port,
+    media::{Clip, numbered},
+    program, repo,
+    secured::PASSWORD,
+};
+
+/// After this long, a command that follows or serves something has accepted its arguments.
+const RUNS_ON: Duration = Duration::from_secs(2);
+
+#[derive(Clone, Copy)]
+enum End {
+    Succeeds,
+    /// In a terminal, where the password is typed at each question.
+    AsksForPassword,
+    /// It still runs, or has succeeded. Other tests see it through.
+    RunsOn,
+    /// The same, in a terminal.
+    Draws,
+    /// The same, against `vsd dev`.
+    RunsOnInDev,
+    /// It is for a failure, which other tests make; here it ends with this exit code.
+    Refused(i32),
+}
+
+const UPLOAD: &str = "vsctl upload bunny.mp4";
+const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
+const SNAPSHOT: &str = "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
+const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create films";
+const LIVE: &str = "export VSD_NODE_DATA_DIR=$DATA_DIR VSD_NODE_LISTEN=$N1";
+const AS_ANA: &str = "echo $PASSWORD | vsctl login $N1 --user ana --password-stdin --yes";
+
+/// How a command begins, what a reader has done before, and how it ends. The first match counts; any other just succeeds.
+const CASES: &[(&str, &str, End)] = &[
+    ("vsd dev", "", End::RunsOn),
+    ("vsd serve --bootstrap", "", End::RunsOn),
+    ("vsd serve", "vsd init", End::RunsOn),
+    ("vsd init && ", "", End::RunsOn),
+    (
+        "vsd init --config /etc/vsd.toml --user vsd --join",
+        "vsctl node token > join.token; cp join.token file",
+        End::Succeeds,
+    ),
+    ("vsd fsck", STOPPED, End::Succeeds),
+    ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),
+    ("vsd inspect chunk", "HASH=$(vsctl chunk ls -q | head -1); export VSD_NODE_DATA_DIR=$DATA_DIR", End::Succeeds),
+    ("vsd snapshot save", STOPPED, End::Succeeds),
+    ("vsd snapshot info FILE", "vsctl cluster snapshot --save file", End::Succeeds),
+    ("vsd snapshot", SNAPSHOT, End::Succeeds),
+    ("vsd rejoin", STOPPED, End::Refused(3)),
+    ("vsd recover", STOPPED, End::Refused(2)),
+    ("vsd admin-token", LIVE, End::Succeeds),
+    ("vsd healthcheck", LIVE, End::Succeeds),
+    ("docker", LIVE, End::Succeeds),
+    ("kubectl", LIVE, End::Succeeds),
+    ("vsctl backup verify", BACKUP, End::Succeeds),
+    ("vsctl backup restore", BACKUP, End::Succeeds),
+    ("vsctl restore", "vsctl rm $ID", End::Succeeds),
+    ("vsctl login 192.168.1.20:7400 --user", "", End::AsksForPassword),
+    ("vsctl login", "exec < admin.token", End::Succeeds),
+    ("vsctl user add", "", End::AsksForPassword),
+    ("vsctl user passwd", AS_ANA, End::AsksForPassword),
+    ("vsctl logout", AS_ANA, End::Succeeds),
+    ("vsctl download ID", "mkdir dir && cd dir", End::Succeeds),
+    ("vsctl ls --posters", "", End::Draws),
+    ("vsctl token revoke", "ID=$(vsctl token create --columns id --no-headers -o csv)", End::Succeeds),
+    ("vsctl share revoke", "ID=$(vsctl share $ID --columns id --no-headers -o csv)", End::Succeeds),
+    ("vsctl node add", "", End::RunsOn),
+    ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
+    ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
+    ("vsctl top", "", End::Draws),
+    ("vsctl logs", "", End::RunsOn),
+    ("vsctl events", "", End::RunsOn),
+    ("vsctl lab", "mkdir dir && seq -f '%g 5' 0 60 > dir/steady.txt", End::RunsOnInDev),
+    ("vsctl bench run", "", End::RunsOnInDev),
+    ("vsctl bench compare", "", End::Refused(1)),
+    ("vsplay --folder", "vsctl tag $ID 'folder=Show/Season 1'", End::Draws),
+    ("vsplay @last --player", "mkdir -p config/mpv && printf 'vo=null\\nao=null' > config/mpv/mpv.conf", End::Draws),
+    ("vsplay @last --audio", "vsctl upload bilingual.mkv", End::Draws),
+    ("vsplay", "", End::Draws),
+];
+
+/// What the examples call things, and what they are here; in this order.
+const NAMES: &[(&str, &str)] = &[
+    ("docker compose exec -T n1 ", ""),
+    ("kubectl exec vsd-0 -- ", ""),
+    ("/run/v-stack/", ""),
+    ("/media/usb/", ""),
+    ("/backup/", ""),
+    ("/etc/", ""),
+    ("--user vsd", "--user $(id -un)"),
+    ("vsd dev", "vsd dev --port $PORT"),
+    ("0.0.0.0:7400", "0.0.0.0:$PORT"),
+    ("10.0.0.11:7400", "$N1"),
+    ("10.0.0.12:7400", "$N2"),
+    ("10.0.0.13:7400", "$N3"),
+    ("192.168.1.20:7400", "$N1"),
+    ("127.0.0.1:7400", "$N1"),
+    ("localhost:7400", "$N1"),
+    ("HOST:PORT", "$N1"),
+    ("ADDR", "$N1"),
+    (" ID…", " ID"),
+    (" ID", " $ID"),
+    ("8f3c", "$ID"),
+    ("8f3", "$ID"),
+    ("3f2a9c01", "$ID"),
+    ("j7", "$ID"),
+    ("HASH", "$HASH"),
+    ("FILE", "file"),
+    ("DIR", "dir"),
+    ("COMMAND", "ls"),
+];
+
+/// The commands of a page: lines of code, and code within sentences.
+fn commands(page: &str) -> Vec<String> {
+    let (mut is_code, mut found) = (false, Vec::new());
+    for line in page.lines() {
+        is_code ^= line.starts_with("```");
+        if is_code || line.starts_with("    ") {
+            found.extend(line.split(" # ").next().map(|code| code.trim().trim_end_matches(" &")));
+        } else {
+            found.extend(line.split('`').skip(1).step_by(2).filter(|code| !is_only_a_name(code)));
+        }
+    }
+    let is_ours =
+        |line: &&str| ["vsd ", "vsctl ", "vsplay ", "sh -c 'vsd "].iter().any(|name| local(line).starts_with(name));
+    let mut commands: Vec<String> = Vec::new();
+    for line in found.into_iter().filter(is_ours) {
+        if !commands.iter().any(|known| known == line) {
+            commands.push(line.to_owned());
+        }
+    }
+    // these leave the cluster with fewer nodes, or with one that is down
+    commands.sort_by_key(|command| {
+        (command.contains("--join"), command.contains("node rm") || command.contains("node hide"))
+    });
+    commands
+}
+
+/// A sentence may name a command that exists, and leave out what it needs.
+fn is_only_a_name(code: &str) -> bool {
+    let program = match code.split_once(' ') {
+        Some(("vsd", _)) => vsd::cli::command(),
+        Some(("vsctl", _)) => vsctl::cli::command(),
+        _ => return false,
+    };
+    program.try_get_matches_from(code.split(' ')).is_err_and(|error| {
+        use ErrorKind::{DisplayHelpOnMissingArgumentOrSubcommand, MissingRequiredArgument, MissingSubcommand};
+        matches!(error.kind(), MissingRequiredArgument | MissingSubcommand | DisplayHelpOnMissingArgumentOrSubcommand)
+    })
+}
+
+fn local(command: &str) -> String {
+    NAMES.iter().fold(command.to_owned(), |line, (written, here)| line.replace(written, here))
+}
+
+/// A cluster, and the files and variables that the examples speak of.
+struct Scene {
+    cluster: Cluster,
+    context: String,
+}
+
+impl Scene {
+    fn new(commands: &[String]) -> Self {
+        let mentions = |words: &[&str]| commands.iter().any(|command| words.iter().any(|word| command.contains(word)));
+        let cluster = Cluster::start(if mentions(&[" n2", " n3", "10.0.0.12"]) { 4 } else { 1 }, &[]);
+        let (tools, home) = (cluster.tools(0), cluster.tools(0).home());
+        let _ = tools.shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(","))).ok();
+        if mentions(&["token", "login"]) {
+            let _ = tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
+        }
+        fs::create_dir(home.join("Videos")).expect("the folder is created");
+        for (number, name) in (1..).zip(["bunny.mp4", "film.mkv", "diary.mp4", "Videos/a.mp4"]) {
+            fs::rename(numbered(Clip::Short, number, home), home.join(name)).expect("the clip is renamed");
+        }
+        fs::copy(repo::root().join("config/vsd.toml"), home.join("vsd.toml")).expect("the sample is copied");
+        fs::copy(Clip::Bilingual.path(), home.join("bilingual.mkv")).expect("the clip is copied");
+        fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n").expect("it is written");
+        let large =
+            "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast -pix_fmt yuv420p large.mp4";
+        let _ = tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
+        Self { context: fs::read_to_string(tools.context_file()).expect("there is a context"), cluster }
+    }
+
+    /// Returns what went wrong.
+    fn run(&self, command: &str) -> Option<String> {
+        let tools: &Tools = self.cluster.tools(0);
+        let case = CASES.iter().find(|(start, ..)| command.starts_with(start));
+        let (_, before, end) = case.copied().unwrap_or(("", "", End::Succeeds));
+        fs::write(tools.context_file(), &self.context).expect("the context is written");
+        let id = tools.shell(&format!("rm -rf stopped marker file dir v.snapshot && {UPLOAD} -q")).ok().out();
+        let line = match end {
+            End::AsksForPassword => {
+                format!("while echo $PASSWORD; do sleep 1; done | script -qefc \"{}\" /dev/null", local(command))
+            }
+            End::Draws => {
+                "rm -f keys; mkfifo keys; script -qefc \"stty cols 120 rows 40; $LINE\" /dev/null <> keys".to_owned()
+            }
+            _ => local(command),
+        };
+        let mut shell = tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch ~/begun\n{line}"));
+        let (port, dev) = (free_port(), matches!(end, End::RunsOnInDev).then(|| Dev::start(3)));
+        shell.envs(dev.iter().map(|dev| ("VSCTL_ENDPOINT", dev.tools().endpoint())));
+        shell.envs(["N1", "N2", "N3"].into_iter().zip(self.cluster.endpoints()));
+        shell.envs([("ID", id.trim()), ("PASSWORD", PASSWORD), ("PORT", &port.to_string()), ("VSCTL_YES", "1")]);
+        shell
+            .env("LINE", local(command))
+            .env("TERM", "xterm-256color")
+            .env("DATA_DIR", self.cluster.node(0).data_dir());
+        shell.env("FIXTURE", repo::root().join("tests/fixtures/c7da650/one-node.tar.gz"));
+        shell
+            .env("VSD_NODE_DATA_DIR", tools.home().join("stopped"))
+            .env("VSD_NODE_MARKER_DIR", tools.home().join("marker"));
+        shell.env("VSD_NODE_LISTEN", format!("127.0.0.1:{port}")).env("TMPDIR", tools.home());
+        let begun = tools.home().join("begun");
+        let _ = fs::remove_file(&begun);
+        let mut running = program::start(shell.process_group(0), None);
+        if matches!(end, End::RunsOn | End::Draws | End::RunsOnInDev) {
+            vs_tests::wait::wait_for("the command to begin", || (begun.exists() || !running.is_alive()).then_some(()));
+            (0..20).take_while(|_| running.is_alive()).for_each(|_| thread::sleep(RUNS_ON / 20));
+            if running.is_alive() {
+                let _ = killpg(Pid::from_raw(running.pid().cast_signed()), Signal::SIGTERM);
+                drop(running.wait());
+                return None;
+            }
+        }
+        let (output, expected) = (running.wait(), if let End::Refused(code) = end { code } else { 0 });
+        (output.code != expected || !begun.exists())
+            .then(|| format!("`{command}`: {} {}{}", output.code, output.out(), output.err))
+    }
+}
+
+/// Runs the commands of a page in their order, on one cluster.
+fn assert_commands_run(page: &str) {
+    let commands = commands(&repo::text(page).expect("the page exists"));
+    assert!(!commands.is_empty(), "{page} has no commands");
+
+    let scene = Scene::new(&commands);
+    let failures: Vec<_> = commands.iter().filter_map(|command| scene.run(command)).collect();
+    assert!(failures.is_empty(), "{page}:\n{}", failures.join("\n"));
+}
+
+/// Makes a test of each page, so that pages run side by side, and lists the pages in `TESTED_PAGES`.
+macro_rules! test_pages {
+    ($($test:ident: $page:literal,)+) => {
+        const TESTED_PAGES: &[&str] = &[$($page),+];
+
+        $(#[test]
+        fn $test() {
+            assert_commands_run($page);
+        })+
+    };
+}
+
+test_pages! {
+    readme: "README.md",
+    architecture: "man/guide/architecture.md",
+    backup: "man/guide/backup.md",
+    contributing: "man/guide/contributing.md",
+    decisions: "man/guide/decisions.md",
+    failures: "man/guide/failures.md",
+    formats: "man/guide/formats.md",
+    guarantees: "man/guide/guarantees.md",
+    hardware: "man/guide/hardware.md",
+    install: "man/guide/install.md",
+    library: "man/guide/library.md",
+    monitoring: "man/guide/monitoring.md",
+    operations: "man/guide/operations.md",
+    performance: "man/guide/performance.md",
+    player: "man/guide/player.md",
+    remote: "man/guide/remote.md",
+    security: "man/guide/security.md",
+    space: "man/guide/space.md",
+    upgrade: "man/guide/upgrade.md",
+    web: "man/guide/web.md",
+}
+
+#[test]
+fn every_page_with_commands_has_its_test() {
+    let mut pages = repo::files();
+    pages.retain(|name| name == "README.md" || name.starts_with("man/guide/"));
+
+    let mut total = 0;
+    for page in pages {
+        let count = commands(&repo::text(&page).unwrap_or_default()).len();
+        assert!(count == 0 || TESTED_PAGES.contains(&page.as_str()), "add {page} to `test_pages!`");
+        total += count;
+    }
+    assert!(total > 150, "only {total} commands were found");
+}

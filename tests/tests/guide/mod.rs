@@ -1,0 +1,3 @@
+//! The commands of the README and the guide work as they are printed.
+
+mod commands;

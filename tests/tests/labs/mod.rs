@@ -1,0 +1,4 @@
+//! The commands that try and measure a cluster: `vsctl lab` and `vsctl bench`.
+
+mod bench;
+mod lab;

@@ -1,0 +1,18 @@
+//! The black-box tests, with a module for each subject. They are one program, since every further one takes seconds to
+//! link after each change.
+
+mod compatibility;
+mod consensus;
+mod formats;
+mod gateway;
+mod guide;
+mod labs;
+mod library;
+mod media;
+mod moves;
+mod operations;
+mod playback;
+mod redundancy;
+mod repository;
+mod security;
+mod storage;

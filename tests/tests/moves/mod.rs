@@ -1,0 +1,6 @@
+//! Data moves when a cluster grows, shrinks or fills up.
+
+mod full_disks;
+mod interrupted;
+mod rebalance;
+mod scaling;

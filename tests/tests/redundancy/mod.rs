@@ -1,0 +1,7 @@
+//! Videos survive lost nodes and damaged replicas, and get their redundancy back.
+
+mod handoff;
+mod losses;
+mod repair;
+mod schemes;
+mod storms;

@@ -1,0 +1,5 @@
+//! Accounts and permissions, TLS, and encryption at rest.
+
+mod access;
+mod encryption;
+mod tls;

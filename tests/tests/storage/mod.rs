@@ -1,0 +1,9 @@
+//! One node and its disks: crashes, damage, lack of space, maintenance and garbage collection.
+
+mod crash;
+mod disks;
+mod fsck;
+mod gc;
+mod local_storage;
+mod maintenance;
+mod memory;

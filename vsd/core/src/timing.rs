@@ -1,0 +1,69 @@
+//! The daemon's long waits, in one value. Every real node runs with [`Timing::STANDARD`]. Tests with real processes would
+//! spend most of their time in these waits, so they use [`Timing::SHORT`].
+//!
+//! No promise about data depends on these values. They decide only how soon something is noticed or tried again.
+
+use std::time::Duration;
+
+/// How long the daemon waits before it judges a node, looks at the library again, or repeats what has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Timing {
+    /// How long a node is silent before it is down. A new leader judges nobody for as long.
+    pub down_after: Duration,
+
+    /// The shortest pause after a repair pass that found nothing to do.
+    pub repair_idle: Duration,
+    /// The shortest pause after a repair pass that could not do everything.
+    pub repair_retry: Duration,
+    /// How long repair sends no chunks to a node that has refused one for lack of space.
+    pub full_node_backoff: Duration,
+    /// The pause after the log has rejected a step of a drain or a removal. The cause seldom clears soon, and every such
+    /// proposal contains a layout.
+    pub node_job_retry: Duration,
+
+    /// The shortest pause between two searches for assets whose redundancy scheme should change.
+    pub migration_scan: Duration,
+    /// How long a failed change of scheme waits. All other assets get their turn first.
+    pub migration_retry: Duration,
+
+    /// How long garbage collection may take after its delays, until disk usage shows the effect of a layout.
+    pub gc_allowance: Duration,
+    /// How long the planner of layouts keeps its count of the bytes of each scheme.
+    pub scheme_bytes_ttl: Duration,
+
+    /// How often a node looks for unfinished uploads and leftover spool files.
+    pub spool_scan: Duration,
+    /// The pause after an encoding has failed.
+    pub encode_retry: Duration,
+}
+
+impl Timing {
+    pub const STANDARD: Self = Self {
+        down_after: Duration::from_secs(10),
+        repair_idle: Duration::from_secs(10),
+        repair_retry: Duration::from_secs(2),
+        full_node_backoff: Duration::from_secs(60),
+        node_job_retry: Duration::from_secs(30),
+        migration_scan: Duration::from_secs(5),
+        migration_retry: Duration::from_secs(60),
+        gc_allowance: Duration::from_secs(30),
+        scheme_bytes_ttl: Duration::from_secs(60),
+        spool_scan: Duration::from_secs(30),
+        encode_retry: Duration::from_secs(5),
+    };
+
+    /// `down_after` stays well above the time after which a node is suspect: a busy machine must not look dead.
+    pub const SHORT: Self = Self {
+        down_after: Duration::from_secs(5),
+        repair_idle: Duration::from_secs(2),
+        repair_retry: Duration::from_millis(500),
+        full_node_backoff: Duration::from_secs(6),
+        node_job_retry: Duration::from_secs(3),
+        migration_scan: Duration::from_millis(500),
+        migration_retry: Duration::from_secs(6),
+        gc_allowance: Duration::from_secs(6),
+        scheme_bytes_ttl: Duration::from_secs(6),
+        spool_scan: Duration::from_secs(3),
+        encode_retry: Duration::from_millis(500),
+    };
+}
