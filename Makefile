@@ -29,6 +29,7 @@ SHELL := /bin/bash
 # build folder get the static one, so that they need nothing from the cache when they run.
 CARGO = . .dev/env.sh && cargo
 RELEASE_CARGO = export VS_ROCKSDB=source && $(CARGO)
+export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js

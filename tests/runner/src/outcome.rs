@@ -27,7 +27,10 @@ impl Outcome {
             Harness::Node => Self::of_node(output),
         };
 
-        let has_reported = outcome != Self::default();
+        let has_reported = match harness {
+            Harness::Rust => output.contains(ONE_PASSED),
+            Harness::Node => total(output, "# tests ") > 0,
+        };
         if !exited_with_zero || !has_reported {
             outcome.failed = outcome.failed.max(1);
         }
@@ -46,18 +49,20 @@ impl Outcome {
 
     /// Node writes the Test Anything Protocol, with its totals in comments at the end.
     fn of_node(output: &str) -> Self {
-        let total = |prefix: &str| {
-            let count = output.lines().rev().find_map(|line| line.strip_prefix(prefix));
-            count.and_then(|count| count.parse().ok()).unwrap_or(0)
-        };
         let reasons = output.lines().filter_map(|line| Some(line.split_once(" # SKIP")?.1.trim()));
 
         Self {
-            passed: total("# pass "),
-            failed: total("# fail ") + total("# cancelled "),
+            passed: total(output, "# pass "),
+            failed: total(output, "# fail ") + total(output, "# cancelled "),
             skipped: reasons.filter(|reason| *reason != LEFT_TO_ANOTHER_COMMAND).map(str::to_owned).collect(),
         }
     }
+}
+
+/// The number after the last line that begins with this prefix; 0 if there is none.
+fn total(output: &str, prefix: &str) -> usize {
+    let count = output.lines().rev().find_map(|line| line.strip_prefix(prefix));
+    count.and_then(|count| count.parse().ok()).unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -66,7 +71,7 @@ mod tests {
 
     const RUST_PASSED: &str = "running 1 test\n.\ntest result: ok. 1 passed; 0 failed; 0 ignored\n";
     const NODE: &str = "ok 1 - plays\n    ok 1 - large # SKIP no disk\n\
-        ok 2 - all # SKIP only in `make browsers`\nok 3 - seeks\n# pass 2\n# fail 0\n# cancelled 0\n";
+        ok 2 - all # SKIP only in `make browsers`\nok 3 - seeks\n# tests 4\n# pass 2\n# fail 0\n# cancelled 0\n";
 
     fn counts(harness: Harness, exited_with_zero: bool, output: &str) -> (usize, usize, usize) {
         let outcome = Outcome::read(harness, exited_with_zero, output);
@@ -93,6 +98,7 @@ mod tests {
 
         assert_eq!(counts(Harness::Node, false, NODE), (2, 1, 1));
         assert_eq!(counts(Harness::Node, true, ""), (0, 1, 0));
+        assert_eq!(counts(Harness::Node, true, "ok 1 # SKIP only in `make browsers`\n# tests 1\n"), (0, 0, 0));
         assert_eq!(counts(Harness::Node, false, "# pass 1\n# fail 2\n# cancelled 1\n"), (1, 3, 0));
     }
 }

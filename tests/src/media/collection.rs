@@ -10,15 +10,20 @@ const DEFAULT: &str = "../shared/media";
 /// The collection's folder with malformed files.
 const MALFORMED: &str = "malformed";
 
-/// The collection's folder; `None` with a message if there is none.
+/// The collection's folder, if there is one.
+pub(super) fn find() -> Option<PathBuf> {
+    let folder = std::env::var_os("VS_MEDIA").map_or_else(|| repo::root().join(DEFAULT), PathBuf::from);
+    folder.is_dir().then_some(folder)
+}
+
+/// The same for a test that needs it, which is reported as skipped if there is none.
 #[must_use]
 pub fn folder() -> Option<PathBuf> {
-    let folder = std::env::var_os("VS_MEDIA").map_or_else(|| repo::root().join(DEFAULT), PathBuf::from);
-    if folder.is_dir() {
-        return Some(folder);
+    let folder = find();
+    if folder.is_none() {
+        eprintln!("skipped: there is no media collection; VS_MEDIA can name its folder");
     }
-    eprintln!("skipped: no media collection in {} (set VS_MEDIA to use another folder)", folder.display());
-    None
+    folder
 }
 
 /// The malformed or the other files of the collection, by name.

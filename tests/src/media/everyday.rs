@@ -20,7 +20,7 @@ pub fn folder() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {
         let of_collection =
-            collection::folder().map(|folder| folder.join("everyday/make.sh")).filter(|script| script.exists());
+            collection::find().map(|folder| folder.join("everyday/make.sh")).filter(|script| script.exists());
         let scripts: Vec<_> =
             of_collection.into_iter().chain([repo::root().join("tests/fixtures/everyday.sh")]).collect();
         let recipe: Vec<_> =

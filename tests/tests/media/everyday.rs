@@ -62,19 +62,43 @@ fn is_expected(result: &str, expected: &str) -> bool {
     result.split(' ').count() == expected.split(' ').count() && result.split(' ').zip(expected.split(' ')).all(is_close)
 }
 
-#[test]
-fn each_file_gives_its_expected_result() {
-    let (mut node, collection) = (start_node(), collection::folder());
-    let tools = node.tools();
+/// Uploads those files of the table whose names are selected, from this folder.
+fn assert_results_of_table(tools: &Tools, folder: &Path, is_selected: impl Fn(&str) -> bool) {
     let rows = include_str!("../../fixtures/media.txt").lines().filter_map(|line| line.split_once(" | "));
-    let check = |(name, expected): (&str, &str)| {
-        let folder = if name.contains('/') { collection.as_deref()? } else { everyday::folder() };
+    let rows: Vec<_> = rows.filter(|(name, _)| is_selected(name)).collect();
+    assert!(!rows.is_empty(), "the table has no such files");
+
+    let mut problems = Vec::new();
+    for (name, expected) in rows {
         let result = result_of(tools, &folder.join(name.trim()));
-        (!expected.split(" or ").any(|expected| is_expected(&result, expected)))
-            .then(|| format!("{name} | {result}, not {expected}"))
-    };
-    let problems: Vec<_> = rows.filter_map(check).collect();
+        if !expected.split(" or ").any(|expected| is_expected(&result, expected)) {
+            problems.push(format!("{name} | {result}, not {expected}"));
+        }
+    }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+fn is_of_collection(name: &str) -> bool {
+    name.contains('/')
+}
+
+#[test]
+#[ignore = "takes minutes; run by `make long`"]
+fn each_file_of_the_collection_gives_its_expected_result() {
+    let Some(folder) = collection::folder() else { return };
+    let mut node = start_node();
+
+    assert_results_of_table(node.tools(), &folder, is_of_collection);
+    node.assert_alive();
+    node.await_clean();
+}
+
+#[test]
+fn each_generated_file_gives_its_expected_result() {
+    let mut node = start_node();
+    let tools = node.tools();
+
+    assert_results_of_table(tools, everyday::folder(), |name| !is_of_collection(name));
     assert_times(tools);
     assert_pictures(tools);
     assert_indexes(tools);

@@ -268,6 +268,7 @@ fn record_weight(cluster: &Cluster, at: usize, weights: &mut Vec<f64>) {
 }
 
 #[test]
+#[ignore = "takes minutes; run by `make long`"]
 fn a_small_disk_gets_less_weight_by_itself() {
     let small = 4;
     let Some(disks) = Disks::new(&[512, 512, 512, 512, 64]) else { return };

@@ -3,4 +3,5 @@
 mod citations;
 mod drift;
 mod imports;
+mod rocksdb_build;
 mod tidy;

@@ -250,6 +250,8 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     let exists = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
     wait_until("the superblock to be blocked", || worker.compaction_status().blocked_superblocks == [(number, 1)]);
+    // The run that found it blocked ends a moment later, and no other can be started before.
+    wait_until("the run to end", || worker.compaction_status().state != RunState::Running);
     assert!(exists() && dirs[0].reader().damaged(None, 10) == [keys[5]]);
     assert!(worker.plan_compaction(None).expect("a plan").iter().all(|planned| planned.superblock != number));
     assert_eq!(put(&dirs[0], bytes(5, 3_000)).1, WriteOutcome::Created);

@@ -191,15 +191,13 @@ fn nodes_fill_evenly_where_the_target_cannot_be_reached() {
     assert!(usage.values().all(|usage| usage.fill_ppm() <= Some(FULL_PPM + SLACK)), "{rested:?} {usage:?}");
 }
 
-/// Whether every lower weight for a node would do more harm than good. That happens where the nodes with space have tiny
-/// weights by their operator's choice: they then get no more than an overfull node does, whose weight cannot go below 1.
+/// Whether every lower weight for a node would overfill the others by more than it relieves this one.
 fn is_trapped(full: NodeId, nodes: &[LayoutNode], totals: &[u64], widths: &BTreeMap<usize, u64>, limit: u64) -> bool {
     let fills = |nodes: &[LayoutNode]| -> BTreeMap<NodeId, u64> {
         let usage = filled(nodes, totals, widths);
         usage.into_iter().map(|(id, usage)| (id, usage.fill_ppm().expect("it has disks"))).collect()
     };
     let before = fills(nodes);
-    let at_least_weight: Vec<_> = nodes.iter().filter(|node| node.weight_milli == 1).map(|node| node.id).collect();
 
     let at = nodes.iter().position(|node| node.id == full).expect("it is one of the nodes");
     let is_no_better = |weight_milli: u32| {
@@ -208,11 +206,11 @@ fn is_trapped(full: NodeId, nodes: &[LayoutNode], totals: &[u64], widths: &BTree
         let after = fills(&lowered);
 
         let relief = before[&full].saturating_sub(after[&full].max(limit));
-        let harm: u64 = at_least_weight.iter().map(|id| after[id].saturating_sub(before[id].max(limit))).sum();
+        let harm: u64 = after.iter().map(|(id, fill)| fill.saturating_sub(before[id].max(limit))).sum();
         // As in the planner, what is far above the limit counts twice.
         relief <= 2 * harm + RELIEF_MIN_PPM
     };
-    !at_least_weight.is_empty() && (1..nodes[at].weight_milli).all(is_no_better)
+    (1..nodes[at].weight_milli).all(is_no_better)
 }
 
 #[test]
@@ -284,11 +282,16 @@ proptest! {
                 let everywhere = widths.range(nodes..).map(|(width, bytes)| (*width, *bytes)).collect();
                 let (usage, least) = (filled(&now, &totals, &widths), filled(&now, &totals, &everywhere));
                 let limit = FULL_PPM.max(percent * 10_000 + MARGIN_PPM);
+
+                // The limit supposes that every disk can be filled. One whose operator gave it a tiny weight cannot: no
+                // weight is below 1, so a node that is full already would get about as much as that one does.
+                let has_unusable_space = chosen.iter().any(|node| accepts_chunks(node) && node.weight_milli <= 32);
+
                 for node in now.iter().filter(|node| accepts_chunks(node) && node.weight_milli > 32) {
                     let [fill, least] = [&usage, &least].map(|of| of[&node.id].fill_ppm().expect("it has disks"));
                     let is_low_enough = fill <= limit.max(least) + SLACK;
-                    let is_at_rest = is_low_enough || is_trapped(node.id, &now, &totals, &widths, limit);
-                    prop_assert!(is_at_rest, "{} is full: {fill}", node.id);
+                    let is_excused = || has_unusable_space && is_trapped(node.id, &now, &totals, &widths, limit);
+                    prop_assert!(is_low_enough || is_excused(), "{} is full: {fill}", node.id);
                 }
             }
         }
