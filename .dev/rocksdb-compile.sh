@@ -52,7 +52,7 @@ out=$2
 units="$out/units"
 
 # The defines are those of the crate's build script.
-flags=(-std=c++20 "${VS_O:--O1}" -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
+flags=(-std=c++20 -O2 -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
   -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT
   -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT
   "-I$sources/rocksdb/include" "-I$sources/rocksdb" "-I$sources")

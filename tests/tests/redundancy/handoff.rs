@@ -7,7 +7,7 @@ use vs_tests::{
     Cluster, Mount, Node, Tools,
     media::{Clip, numbered, repeated_numbered},
     program::{self, start},
-    storage::{Video, await_chunk_count, await_healthy, chunk_count, generate, sum_metric},
+    storage::{Video, await_chunk_count, await_healthy, chunk_count, chunk_groups, generate, sum_metric},
     wait::poll_slowly,
 };
 
@@ -49,7 +49,14 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
     let striped = store(&tools, &cluster, 2, "erasure");
     assert_eq!(striped.scheme(&tools), "erasure(3+2)");
     assert!(striped.redundancy(&tools, "owed") > 0, "five nodes are needed: {:?}", tools.show(&striped.id));
-    assert_eq!(striped.redundancy(&tools, "stand_ins"), 0, "no node may hold two members of a stripe");
+
+    // The last stripe of a track may have fewer than five members, and only such a stripe leaves a node for a handoff.
+    let widths: Vec<_> = chunk_groups(&tools, &striped.id).iter().map(|stripe| stripe.width as u64).collect();
+    let spare_nodes: u64 = widths.iter().map(|width| 5 - width).sum();
+    let stand_ins = striped.redundancy(&tools, "stand_ins");
+    eprintln!("stripes of {widths:?} members have {stand_ins} handoffs");
+    assert!(stand_ins <= spare_nodes, "no node may hold two members of a stripe");
+
     cluster.freeze(frozen);
     let third = store(&tools, &cluster, 3, "replicate:3");
     assert!(third.redundancy(&tools, "stand_ins") > 0, "two of five nodes are down: {:?}", tools.show(&third.id));
