@@ -11,7 +11,9 @@ fn main() {
         println!("cargo::rustc-link-arg=-Wl,-rpath,{folder}");
 
         if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
-            println!("cargo::warning=this vsd needs {folder} when it runs; `make release` builds one that does not");
+            println!(
+                "cargo::warning=this vsd needs {folder} when it runs; `make release` builds one that does not"
+            );
         }
     }
 }

@@ -7,7 +7,11 @@ fn main() {
     println!("cargo::rerun-if-changed=../../.git/logs/HEAD");
     println!("cargo::rerun-if-changed=build.rs");
     let shown = Command::new("git").args(["log", "-1", "--format=%h %cs"]).output();
-    let shown = shown.ok().filter(|output| output.status.success()).map(|output| output.stdout).unwrap_or_default();
+    let shown = shown
+        .ok()
+        .filter(|output| output.status.success())
+        .map(|output| output.stdout)
+        .unwrap_or_default();
     let shown = String::from_utf8_lossy(&shown);
     let (commit, date) = shown.trim().split_once(' ').unwrap_or_default();
     println!("cargo::rustc-env=VS_COMMIT={commit}");

@@ -32,7 +32,8 @@ impl Claim {
     }
 
     fn try_take(name: &str) -> Option<Self> {
-        let addr = SocketAddr::from_abstract_name(format!("vs-test {name}")).expect("the name is short");
+        let addr =
+            SocketAddr::from_abstract_name(format!("vs-test {name}")).expect("the name is short");
         UnixDatagram::bind_addr(&addr).ok().map(|socket| Self { _socket: socket })
     }
 }
@@ -60,7 +61,8 @@ pub fn free_ports(count: u16) -> u16 {
     let own_offset = std::process::id() as usize * 97 % firsts.len();
 
     for first in firsts.clone().cycle().skip(own_offset).take(firsts.len()) {
-        if let Some(claims) = (first..first + count).map(claim_if_free).collect::<Option<Vec<_>>>() {
+        if let Some(claims) = (first..first + count).map(claim_if_free).collect::<Option<Vec<_>>>()
+        {
             CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).extend(claims);
             return first;
         }

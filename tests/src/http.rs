@@ -21,7 +21,10 @@ impl Answer {
     #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
         let lines = self.head.lines().filter_map(|line| line.split_once(':'));
-        lines.filter(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim()).next()
+        lines
+            .filter(|(key, _)| key.eq_ignore_ascii_case(name))
+            .map(|(_, value)| value.trim())
+            .next()
     }
 }
 
@@ -35,7 +38,13 @@ pub fn get(addr: &str, path: &str) -> Option<Answer> {
 ///
 /// # Errors
 /// When the connection breaks before the answer is complete.
-pub fn ask(addr: &str, method: &str, path: &str, headers: &[(&str, &str)], body: &[u8]) -> std::io::Result<Answer> {
+pub fn ask(
+    addr: &str,
+    method: &str,
+    path: &str,
+    headers: &[(&str, &str)],
+    body: &[u8],
+) -> std::io::Result<Answer> {
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
     stream.set_write_timeout(Some(TIMEOUT))?;
@@ -54,7 +63,10 @@ pub fn ask(addr: &str, method: &str, path: &str, headers: &[(&str, &str)], body:
     let read = stream.read_to_end(&mut answer);
     match parse(&answer, method == "HEAD") {
         Some(answer) => Ok(answer),
-        None => Err(sent.and(read.map(drop)).err().unwrap_or_else(|| std::io::ErrorKind::UnexpectedEof.into())),
+        None => Err(sent
+            .and(read.map(drop))
+            .err()
+            .unwrap_or_else(|| std::io::ErrorKind::UnexpectedEof.into())),
     }
 }
 

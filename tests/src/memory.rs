@@ -17,8 +17,12 @@ pub fn assert_memory_stays_low(node: &mut Node, clip: Clip, bytes: u64) {
     let upload = node.tools().upload(&file, &[]);
     assert_eq!(upload.report["status"], "ready", "{}", upload.report);
     assert_eq!(node.tools().download(&upload.id, &node.work_dir().join("copy.mp4")), sha256(&file));
-    let played = node.tools().vsplay(&[&upload.id, "--headless", "--no-clock", "--report", "-"]).ok().json();
-    assert!(played["tracks"][0]["bytes"].as_u64().is_some_and(|track| track > size / 2), "{played}");
+    let played =
+        node.tools().vsplay(&[&upload.id, "--headless", "--no-clock", "--report", "-"]).ok().json();
+    assert!(
+        played["tracks"][0]["bytes"].as_u64().is_some_and(|track| track > size / 2),
+        "{played}"
+    );
     let peak = node.memory_peak_bytes();
     eprintln!("{} MiB uploaded: the node held at most {} MiB", size >> 20, peak >> 20);
     assert!(peak < MEMORY_BYTES_MAX, "the node held {} MiB", peak >> 20);

@@ -52,11 +52,13 @@ fn read(pid: u32) -> Option<Process> {
 #[must_use]
 pub fn memory_peak_bytes(pid: u32) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("the process runs");
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("the status has a peak");
+    let line =
+        status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("the status has a peak");
     line.trim().trim_end_matches(" kB").parse::<u64>().expect("the peak is a number") * 1024
 }
 
 /// Sends a signal to a process, which must exist.
 pub fn signal(pid: u32, signal: Signal) {
-    kill(Pid::from_raw(i32::try_from(pid).expect("a process id fits")), signal).expect("the process gets the signal");
+    kill(Pid::from_raw(i32::try_from(pid).expect("a process id fits")), signal)
+        .expect("the process gets the signal");
 }

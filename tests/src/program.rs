@@ -45,8 +45,9 @@ pub fn bare(program: impl AsRef<OsStr>) -> Command {
 
     // With a changed environment, Rust starts a program that is given by its name with `fork`. That copies the whole
     // test with its hundreds of threads, while a path is started with `posix_spawn`.
-    let found =
-        std::env::split_paths(&search_path).map(|folder| folder.join(program.as_ref())).find(|path| path.is_file());
+    let found = std::env::split_paths(&search_path)
+        .map(|folder| folder.join(program.as_ref()))
+        .find(|path| path.is_file());
     let mut command = Command::new(found.as_deref().map_or(program.as_ref(), Path::as_os_str));
 
     command.env_clear().env("PATH", search_path).env("LC_ALL", "C.UTF-8");
@@ -145,10 +146,16 @@ impl Running {
             }
             thread::sleep(POLL);
         };
-        let take =
-            |thread: Option<JoinHandle<Vec<u8>>>| thread.and_then(|thread| thread.join().ok()).unwrap_or_default();
+        let take = |thread: Option<JoinHandle<Vec<u8>>>| {
+            thread.and_then(|thread| thread.join().ok()).unwrap_or_default()
+        };
         let err = String::from_utf8_lossy(&take(self.stderr.take())).into_owned();
-        Output { code: code_of(status), stdout: take(self.stdout.take()), err, command: self.command.clone() }
+        Output {
+            code: code_of(status),
+            stdout: take(self.stdout.take()),
+            err,
+            command: self.command.clone(),
+        }
     }
 }
 
@@ -170,7 +177,9 @@ impl Output {
     #[track_caller]
     pub fn says(&self, texts: &[&str]) -> &Self {
         let all = self.out() + &self.err;
-        texts.iter().for_each(|text| assert!(all.contains(text), "it does not say `{text}`: {self}"));
+        texts
+            .iter()
+            .for_each(|text| assert!(all.contains(text), "it does not say `{text}`: {self}"));
         self
     }
 
@@ -178,7 +187,8 @@ impl Output {
     #[must_use]
     #[track_caller]
     pub fn after(&self, text: &str) -> &str {
-        let (_, rest) = self.err.split_once(text).unwrap_or_else(|| panic!("it does not say `{text}`: {self}"));
+        let (_, rest) =
+            self.err.split_once(text).unwrap_or_else(|| panic!("it does not say `{text}`: {self}"));
         rest.split(['`', '\n']).next().unwrap_or_default()
     }
 
@@ -201,8 +211,10 @@ impl Output {
     #[track_caller]
     pub fn fails(&self, exit: i32, code: &str) -> &Self {
         let lines: Vec<_> = self.err.lines().collect();
-        let first =
-            lines.iter().rposition(|line| line.starts_with("error: ")).unwrap_or_else(|| panic!("no error: {self}"));
+        let first = lines
+            .iter()
+            .rposition(|line| line.starts_with("error: "))
+            .unwrap_or_else(|| panic!("no error: {self}"));
         assert!(lines[first].ends_with(&format!("[{code}]")), "not {code}: {self}");
         assert_eq!(self.code, exit, "{self}");
         let (why, rest): (Vec<&str>, Vec<&str>) =
@@ -226,15 +238,17 @@ impl Output {
     #[must_use]
     #[track_caller]
     pub fn json(&self) -> Value {
-        serde_json::from_slice(&self.stdout).unwrap_or_else(|error| panic!("not JSON ({error}): {self}"))
+        serde_json::from_slice(&self.stdout)
+            .unwrap_or_else(|error| panic!("not JSON ({error}): {self}"))
     }
 
     /// Standard output as JSON lines.
     #[must_use]
     #[track_caller]
     pub fn json_lines(&self) -> Vec<Value> {
-        let parse =
-            |line: &str| serde_json::from_str(line).unwrap_or_else(|error| panic!("not JSON ({error}): {self}"));
+        let parse = |line: &str| {
+            serde_json::from_str(line).unwrap_or_else(|error| panic!("not JSON ({error}): {self}"))
+        };
         self.out().lines().map(parse).collect()
     }
 }
@@ -243,7 +257,11 @@ impl fmt::Display for Output {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let out = self.out();
         let head: String = out.chars().take(4_000).collect();
-        write!(f, "exit {} of {}\n--- stdout\n{head}\n--- stderr\n{}", self.code, self.command, self.err)
+        write!(
+            f,
+            "exit {} of {}\n--- stdout\n{head}\n--- stderr\n{}",
+            self.code, self.command, self.err
+        )
     }
 }
 
@@ -251,13 +269,17 @@ impl fmt::Display for Output {
 #[must_use]
 #[track_caller]
 pub fn keys(value: &Value) -> Vec<&str> {
-    value.as_object().unwrap_or_else(|| panic!("not an object: {value}")).keys().map(String::as_str).collect()
+    value
+        .as_object()
+        .unwrap_or_else(|| panic!("not an object: {value}"))
+        .keys()
+        .map(String::as_str)
+        .collect()
 }
 
 /// Whether a terminal only displays a text: no control characters but line feeds, no changes of direction.
 #[must_use]
 pub fn is_safe_text(text: &str) -> bool {
-    let changes_direction =
-        |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let changes_direction = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     text.chars().all(|c| c == '\n' || !(c.is_control() || changes_direction(c)))
 }

@@ -9,7 +9,8 @@ use std::{
 #[must_use]
 pub fn root() -> PathBuf {
     // Checkouts may share a target folder, so the one that this was compiled in is only the second choice.
-    let own_folder = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    let own_folder =
+        std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
     Path::new(&own_folder).parent().expect("the crate is a folder of the workspace").to_owned()
 }
 
@@ -17,7 +18,15 @@ pub fn root() -> PathBuf {
 #[must_use]
 pub fn files() -> Vec<String> {
     let listed = Command::new("git")
-        .args(["-c", "safe.directory=*", "ls-files", "-z", "--cached", "--others", "--exclude-standard"])
+        .args([
+            "-c",
+            "safe.directory=*",
+            "ls-files",
+            "-z",
+            "--cached",
+            "--others",
+            "--exclude-standard",
+        ])
         .current_dir(root())
         .output();
     let listed = listed.expect("git is installed");
@@ -47,11 +56,19 @@ pub fn test_modules(sources: &[String]) -> Vec<String> {
         for pair in lines.windows(2).filter(|pair| pair[0].starts_with("#[cfg(test)]")) {
             let words: Vec<_> = pair[1].split_whitespace().collect();
             let Some(at) = words.iter().position(|word| *word == "mod") else { continue };
-            let Some(module) = words.get(at + 1).and_then(|word| word.strip_suffix(';')) else { continue };
+            let Some(module) = words.get(at + 1).and_then(|word| word.strip_suffix(';')) else {
+                continue;
+            };
             let path = Path::new(name);
-            let is_root =
-                matches!(path.file_name().and_then(|name| name.to_str()), Some("lib.rs" | "mod.rs" | "main.rs"));
-            let folder = if is_root { path.parent().expect("a folder").to_owned() } else { path.with_extension("") };
+            let is_root = matches!(
+                path.file_name().and_then(|name| name.to_str()),
+                Some("lib.rs" | "mod.rs" | "main.rs")
+            );
+            let folder = if is_root {
+                path.parent().expect("a folder").to_owned()
+            } else {
+                path.with_extension("")
+            };
             found.push(format!("{}.rs", folder.join(module).display()));
             found.push(format!("{}/", folder.join(module).display()));
         }

@@ -46,7 +46,12 @@ impl Library {
     #[must_use]
     #[track_caller]
     pub fn add_user(&self, name: &str, role: &str) -> Tools {
-        let _ = typing(self.admin(), &["user", "add", name, "--role", role, "--password-stdin"], PASSWORD).ok();
+        let _ = typing(
+            self.admin(),
+            &["user", "add", name, "--role", role, "--password-stdin"],
+            PASSWORD,
+        )
+        .ok();
         let tools = self.admin().other_user(name);
         let _ = log_in_as(&tools, name, PASSWORD).ok();
         tools
@@ -103,7 +108,10 @@ pub fn log_in_as(tools: &Tools, name: &str, password: &str) -> Output {
 #[track_caller]
 pub fn token_of(tools: &Tools) -> String {
     let file = fs::read_to_string(tools.context_file()).expect("there is a context");
-    file.split('"').find(|text| text.starts_with("vs1_")).expect("the context has a token").to_owned()
+    file.split('"')
+        .find(|text| text.starts_with("vs1_"))
+        .expect("the context has a token")
+        .to_owned()
 }
 
 /// A token or a link that was just made.
@@ -152,9 +160,15 @@ impl Tunnel {
     #[must_use]
     pub fn to(node: &str, token: &str, preface: &'static [u8]) -> Self {
         let token: Token = token.parse().expect("it is a token");
-        let (node, tls) = (node.to_owned(), Arc::new(Credentials::of_client(token.authority, None)));
-        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("threads start");
-        let listener = runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0")).expect("a port is free");
+        let (node, tls) =
+            (node.to_owned(), Arc::new(Credentials::of_client(token.authority, None)));
+        let runtime = Builder::new_multi_thread()
+            .worker_threads(1)
+            .enable_all()
+            .build()
+            .expect("threads start");
+        let listener =
+            runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0")).expect("a port is free");
         let addr = listener.local_addr().expect("it has an address").to_string();
         runtime.spawn(async move {
             while let Ok((mut near, _)) = listener.accept().await {

@@ -68,7 +68,11 @@ impl Tools {
             return self.clone();
         }
         Self {
-            wrapper: &["setpriv", "--inh-caps=-all", "--bounding-set=-dac_override,-dac_read_search"],
+            wrapper: &[
+                "setpriv",
+                "--inh-caps=-all",
+                "--bounding-set=-dac_override,-dac_read_search",
+            ],
             ..self.clone()
         }
     }
@@ -94,13 +98,18 @@ impl Tools {
     #[must_use]
     pub fn terminal(&self, line: &str) -> Command {
         let mut command = self.with_env(program::bare("script"));
-        command.args(["-qefc", line, "/dev/null"]).env("TERM", "xterm-256color").env("SHELL", "/bin/sh");
+        command
+            .args(["-qefc", line, "/dev/null"])
+            .env("TERM", "xterm-256color")
+            .env("SHELL", "/bin/sh");
         command
     }
 
     fn with_env(&self, mut command: Command) -> Command {
         command.env("HOME", &self.home).env("XDG_CONFIG_HOME", self.home.join("config"));
-        command.env("XDG_STATE_HOME", self.home.join("state")).env("XDG_CACHE_HOME", self.home.join("cache"));
+        command
+            .env("XDG_STATE_HOME", self.home.join("state"))
+            .env("XDG_CACHE_HOME", self.home.join("cache"));
         command.env("XDG_DATA_HOME", self.home.join("data")).current_dir(&self.home);
         command.env("VSCTL_ENDPOINT", &self.endpoint).env("VSPLAY_ENDPOINT", &self.endpoint);
         command
@@ -120,8 +129,16 @@ impl Tools {
     #[must_use]
     pub fn shell_command(&self, line: &str) -> Command {
         let mut command = self.with_env(program::bare("sh"));
-        let path = format!("{}:{}", program::build_dir().display(), std::env::var("PATH").unwrap_or_default());
-        command.args(["-c", line]).env("PATH", path).env_remove("VSCTL_ENDPOINT").env_remove("VSPLAY_ENDPOINT");
+        let path = format!(
+            "{}:{}",
+            program::build_dir().display(),
+            std::env::var("PATH").unwrap_or_default()
+        );
+        command
+            .args(["-c", line])
+            .env("PATH", path)
+            .env_remove("VSCTL_ENDPOINT")
+            .env_remove("VSPLAY_ENDPOINT");
         command
     }
 
@@ -150,7 +167,12 @@ impl Tools {
     #[must_use]
     #[track_caller]
     pub fn upload(&self, path: &Path, flags: &[&str]) -> Upload {
-        let report = self.try_upload(path, flags).ok().json_lines().pop().expect("there is a line for the file");
+        let report = self
+            .try_upload(path, flags)
+            .ok()
+            .json_lines()
+            .pop()
+            .expect("there is a line for the file");
         Upload { id: report["video_id"].as_str().expect("the video has an id").to_owned(), report }
     }
 
@@ -218,12 +240,16 @@ impl Tools {
 
     /// Waits until the cluster answers linearizable reads.
     pub fn await_available(&self) {
-        wait_for("the cluster to answer", || (self.vsctl(&["ls", "--limit", "1"]).code == 0).then_some(()));
+        wait_for("the cluster to answer", || {
+            (self.vsctl(&["ls", "--limit", "1"]).code == 0).then_some(())
+        });
     }
 }
 
 /// Repeats a command while there is no quorum: on a busy machine a bare majority may be without a leader for a while.
 #[track_caller]
 pub(crate) fn retry_unavailable(run: impl Fn() -> Output) -> Output {
-    wait_for("the cluster to be available", || Some(run()).filter(|output| output.code != UNAVAILABLE))
+    wait_for("the cluster to be available", || {
+        Some(run()).filter(|output| output.code != UNAVAILABLE)
+    })
 }

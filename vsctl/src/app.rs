@@ -50,16 +50,25 @@ impl App {
         is_unbounded: bool,
         matches: &ArgMatches,
     ) -> Result<Self, Failure> {
-        let origin = |id: &str| cli::origin_of(matches, id, Some(&format!("VSCTL_{}", id.to_uppercase())));
+        let origin =
+            |id: &str| cli::origin_of(matches, id, Some(&format!("VSCTL_{}", id.to_uppercase())));
         let context = connection.context_name();
         let config = &connection.config;
-        let given =
-            resolve_output_format(global.output.zip(origin("output")), global.json.then(|| origin("json")).flatten())?;
+        let given = resolve_output_format(
+            global.output.zip(origin("output")),
+            global.json.then(|| origin("json")).flatten(),
+        )?;
         let output = config.resolve(given, context, |s| s.output, OutputFormat::Table);
-        let progress =
-            config.resolve(global.progress.zip(origin("progress")), context, |s| s.progress, ProgressWhen::Auto);
-        let exact_bytes = config.resolve(Some(global.bytes).zip(origin("bytes")), context, |s| s.bytes, false);
-        let exact_times = config.resolve(Some(global.utc).zip(origin("utc")), context, |s| s.utc, false);
+        let progress = config.resolve(
+            global.progress.zip(origin("progress")),
+            context,
+            |s| s.progress,
+            ProgressWhen::Auto,
+        );
+        let exact_bytes =
+            config.resolve(Some(global.bytes).zip(origin("bytes")), context, |s| s.bytes, false);
+        let exact_times =
+            config.resolve(Some(global.utc).zip(origin("utc")), context, |s| s.utc, false);
         let style = Style {
             format: if global.quiet { OutputFormat::Name } else { output.value },
             columns: global.columns.clone(),
@@ -71,8 +80,8 @@ impl App {
             now_ms: now_ms(),
         };
         let cluster = connection.failover_client();
-        let has_deadline =
-            !is_unbounded || matches!(connection.timeout.origin, Origin::Flag(_) | Origin::Environment(_));
+        let has_deadline = !is_unbounded
+            || matches!(connection.timeout.origin, Origin::Flag(_) | Origin::Environment(_));
         Ok(Self {
             style,
             output,
@@ -119,7 +128,8 @@ impl App {
 
     /// Time limit of the next call.
     pub(crate) fn call_timeout(&self) -> Duration {
-        self.deadline.map_or(CALL_TIMEOUT, |deadline| deadline.saturating_duration_since(Instant::now()))
+        self.deadline
+            .map_or(CALL_TIMEOUT, |deadline| deadline.saturating_duration_since(Instant::now()))
     }
 
     pub(crate) fn cluster(&self) -> &FailoverClient {
@@ -168,13 +178,18 @@ impl App {
     }
 
     /// The same for a call that may keep a node busy for long.
-    pub(crate) async fn query_long_running<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn query_long_running<
+        Q: Clone,
+        T,
+        F: Future<Output = Result<Response<T>, Status>>,
+    >(
         &self,
         name: &'static str,
         request: Q,
         ask: impl Fn(Client, Q) -> F,
     ) -> Result<T, Failure> {
-        let answer = timed(name, self.cluster.query_long_running(self.call_timeout(), request, ask)).await;
+        let answer =
+            timed(name, self.cluster.query_long_running(self.call_timeout(), request, ask)).await;
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
@@ -188,12 +203,17 @@ impl App {
         if self.dry_run {
             return self.query(name, request, ask).await;
         }
-        let answer = timed(name, self.client_session.mutate(self.call_timeout(), request, ask)).await;
+        let answer =
+            timed(name, self.client_session.mutate(self.call_timeout(), request, ask)).await;
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
     /// The same for a call that may keep a node busy for long.
-    pub(crate) async fn mutate_long_running<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn mutate_long_running<
+        Q: Clone,
+        T,
+        F: Future<Output = Result<Response<T>, Status>>,
+    >(
         &self,
         name: &'static str,
         request: Q,
@@ -202,7 +222,9 @@ impl App {
         if self.dry_run {
             return self.query_long_running(name, request, ask).await;
         }
-        let answer = timed(name, self.client_session.mutate_long_running(self.call_timeout(), request, ask)).await;
+        let answer =
+            timed(name, self.client_session.mutate_long_running(self.call_timeout(), request, ask))
+                .await;
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
@@ -236,7 +258,13 @@ impl App {
 
     /// The manifest of a video, by its id or by what [`Self::resolve_video`] returns.
     pub(crate) async fn load_manifest(&self, video: &str) -> Result<VideoManifest, Failure> {
-        VideoManifest::load_from(&self.cluster, video, self.connection.stale.value, self.call_timeout()).await
+        VideoManifest::load_from(
+            &self.cluster,
+            video,
+            self.connection.stale.value,
+            self.call_timeout(),
+        )
+        .await
     }
 
     /// What the answering node knows of the cluster.
@@ -251,7 +279,10 @@ impl App {
 
     async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
         let request = v1::StatusRequest { consistency };
-        self.query("Status", request, |client, request| async move { client.admin().status(request).await }).await
+        self.query("Status", request, |client, request| async move {
+            client.admin().status(request).await
+        })
+        .await
     }
 
     /// Shows progress as the user wants it.
@@ -286,7 +317,11 @@ impl App {
     /// How many items to list without `--limit`: a page where the reader sees that there are more, otherwise all.
     pub(crate) fn list_limit(&self, limit: Option<u32>) -> u32 {
         const PAGE_ITEMS: u32 = 100;
-        limit.unwrap_or(if self.style.is_document() || io::stdout().is_terminal() { PAGE_ITEMS } else { u32::MAX })
+        limit.unwrap_or(if self.style.is_document() || io::stdout().is_terminal() {
+            PAGE_ITEMS
+        } else {
+            u32::MAX
+        })
     }
 
     /// Tells how to get the next page of a list, where the format has no place for its token.
@@ -300,7 +335,9 @@ impl App {
     pub(crate) fn print_staleness(&self, age_ms: Option<u64>) {
         if let Some(age_ms) = age_ms {
             let age = vs_core::unit::human_duration(Duration::from_millis(age_ms));
-            self.print_message(&format!("stale: this node was last in sync with the cluster {age} ago"));
+            self.print_message(&format!(
+                "stale: this node was last in sync with the cluster {age} ago"
+            ));
         }
     }
 
@@ -312,9 +349,11 @@ impl App {
         if self.yes {
             return Ok(());
         }
-        let refused = |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
+        let refused =
+            |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
         if !self.can_prompt {
-            let failure = refused("not confirmed, and there is no terminal to ask on").because(question);
+            let failure =
+                refused("not confirmed, and there is no terminal to ask on").because(question);
             return Err(failure.hint("add `--yes` to do it without being asked"));
         }
         let _ = write!(io::stderr(), "{question} [y/N] ");
@@ -353,8 +392,13 @@ fn resolve_output_format(
     json: Option<Origin>,
 ) -> Result<Option<(OutputFormat, Origin)>, Failure> {
     match (output, json) {
-        (Some((format, Origin::Flag(_))), Some(Origin::Flag(_))) if format != OutputFormat::Json => {
-            Err(Failure::new(ErrorCode::Invalid, format!("`--json` and `-o {format}` contradict each other")))
+        (Some((format, Origin::Flag(_))), Some(Origin::Flag(_)))
+            if format != OutputFormat::Json =>
+        {
+            Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("`--json` and `-o {format}` contradict each other"),
+            ))
         }
         (Some(given @ (_, Origin::Flag(_))), _) | (Some(given), None) => Ok(Some(given)),
         (_, Some(origin)) => Ok(Some((OutputFormat::Json, origin))),
@@ -363,7 +407,10 @@ fn resolve_output_format(
 }
 
 /// Logs the outcome and the duration of a call, for `-vv`.
-async fn timed<T>(name: &'static str, call: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+async fn timed<T>(
+    name: &'static str,
+    call: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
     let started = Instant::now();
     let result = call.await;
     let outcome = result.as_ref().map_or_else(|failure| failure.code.name(), |_| "ok");
@@ -441,7 +488,11 @@ pub(crate) const GLOBAL_ENV_VARS: &[(&str, &str)] = &[
 ];
 
 /// The result of a command for several things: all done, none, or some, which is an error of its own.
-pub(crate) fn exit_for_batch(mut failures: Vec<Failure>, done: usize, app: &App) -> anyhow::Result<Exit> {
+pub(crate) fn exit_for_batch(
+    mut failures: Vec<Failure>,
+    done: usize,
+    app: &App,
+) -> anyhow::Result<Exit> {
     let total = failures.len() + done;
     if failures.is_empty() {
         return Ok(Exit::Ok);
@@ -455,12 +506,17 @@ pub(crate) fn exit_for_batch(mut failures: Vec<Failure>, done: usize, app: &App)
     if done == 0 {
         return Ok(failures[0].code.exit_status());
     }
-    Err(Failure::new(ErrorCode::Partial, format!("{} of {total} failed, {done} done", failures.len())).into())
+    Err(Failure::new(
+        ErrorCode::Partial,
+        format!("{} of {total} failed, {done} done", failures.len()),
+    )
+    .into())
 }
 
 /// The command line of this process without one flag, to be typed again.
 pub(crate) fn command_line_without(flag: &str) -> String {
     let arguments = std::env::args_os().skip(1).filter(|argument| argument != flag);
-    let quoted: Vec<_> = arguments.map(|argument| shell_quote(&argument.to_string_lossy())).collect();
+    let quoted: Vec<_> =
+        arguments.map(|argument| shell_quote(&argument.to_string_lossy())).collect();
     format!("vsctl {}", quoted.join(" "))
 }

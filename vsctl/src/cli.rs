@@ -9,8 +9,9 @@ use crate::{
     commands::{
         about,
         access::{audit, login, share, token, user},
-        backup, chunk, cluster, config, context, doctor, download, job, layout, logs, ls, maintenance, node, rebalance,
-        redundancy, repair, settings, shortcuts, show, space, status, top, track,
+        backup, chunk, cluster, config, context, doctor, download, job, layout, logs, ls,
+        maintenance, node, rebalance, redundancy, repair, settings, shortcuts, show, space, status,
+        top, track,
         upload::{self, session},
         video,
     },
@@ -41,9 +42,9 @@ pub(crate) struct Cli {
 #[must_use]
 pub fn command() -> Command {
     let command = flags::with_env_vars(Cli::command(), Program::Vsctl);
-    GLOBAL_ENV_VARS
-        .iter()
-        .fold(command, |command, (id, variable)| command.mut_arg(id, |arg| flags::with_env_var(arg, variable)))
+    GLOBAL_ENV_VARS.iter().fold(command, |command, (id, variable)| {
+        command.mut_arg(id, |arg| flags::with_env_var(arg, variable))
+    })
 }
 
 #[derive(Debug, Subcommand)]
@@ -130,30 +131,47 @@ impl Commands {
     /// Whether the command lasts as long as its data or its user wants, and so has no default deadline.
     pub(crate) fn is_long_running(&self) -> bool {
         match self {
-            Self::Upload(_) | Self::Download(_) | Self::Session(session::SessionCommand::Resume(_)) => true,
+            Self::Upload(_)
+            | Self::Download(_)
+            | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             // they may wait for a person
-            Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => true,
+            Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => {
+                true
+            }
             Self::Backup(_)
-            | Self::Cluster(cluster::ClusterCommand::Snapshot(cluster::SnapshotArgs { save: Some(_), .. })) => true,
+            | Self::Cluster(cluster::ClusterCommand::Snapshot(cluster::SnapshotArgs {
+                save: Some(_),
+                ..
+            })) => true,
             Self::Top(args) => !args.once,
-            Self::Logs(logs::LogsArgs { tail, .. }) | Self::Events(logs::EventsArgs { tail }) => tail.follow,
+            Self::Logs(logs::LogsArgs { tail, .. }) | Self::Events(logs::EventsArgs { tail }) => {
+                tail.follow
+            }
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
             Self::Track(command) => command.waits(),
-            Self::Cluster(cluster::ClusterCommand::Watch(_)) | Self::Job(job::JobCommand::Watch(_)) => true,
-            Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
+            Self::Cluster(cluster::ClusterCommand::Watch(_))
+            | Self::Job(job::JobCommand::Watch(_)) => true,
+            Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => {
+                args.watch
+            }
             _ => false,
         }
     }
 
     /// Whether the command works with an invalid configuration file, for example to repair it.
     pub(crate) fn runs_without_config(&self) -> bool {
-        let repairs = matches!(self, Self::Config(config::ConfigCommand::Path(_)) | Self::Context(_));
+        let repairs =
+            matches!(self, Self::Config(config::ConfigCommand::Path(_)) | Self::Context(_));
         repairs
             || matches!(
                 self,
-                Self::Completions(_) | Self::Man(_) | Self::Version(_) | Self::Consistency | Self::Options
+                Self::Completions(_)
+                    | Self::Man(_)
+                    | Self::Version(_)
+                    | Self::Consistency
+                    | Self::Options
             )
     }
 
@@ -200,7 +218,9 @@ impl Commands {
             Self::Man(args) => about::man(&args, &command(), app),
             Self::Version(about::VersionArgs {}) => about::version(app),
             Self::Consistency => output::write(about::CONSISTENCY).map(|()| Exit::Ok),
-            Self::Options => output::write(&options_page(&command()).to_string()).map(|()| Exit::Ok),
+            Self::Options => {
+                output::write(&options_page(&command()).to_string()).map(|()| Exit::Ok)
+            }
         }
     }
 }
@@ -212,7 +232,9 @@ mod tests {
     fn each(command: &Command, path: &str, check: &mut impl FnMut(&mut Command, &str)) {
         let path = format!("{path} {}", command.get_name());
         check(&mut command.clone(), path.trim());
-        for sub in command.get_subcommands().filter(|sub| sub.get_name() != "help" && !sub.is_hide_set()) {
+        for sub in
+            command.get_subcommands().filter(|sub| sub.get_name() != "help" && !sub.is_hide_set())
+        {
             each(sub, &path, check);
         }
     }
@@ -230,7 +252,8 @@ mod tests {
             let examples = command.get_after_help().map(ToString::to_string).unwrap_or_default();
             let lines = examples.lines().filter(|line| line.contains(path)).count();
             assert!(lines >= 2, "`{path}` has {lines} examples: {examples}");
-            for help in [command.render_help().to_string(), command.render_long_help().to_string()] {
+            for help in [command.render_help().to_string(), command.render_long_help().to_string()]
+            {
                 for line in help.lines() {
                     assert!(line.chars().count() <= HELP_COLUMNS, "`{path}`: {line}");
                 }
@@ -253,7 +276,13 @@ mod tests {
         each(&built, "", &mut |each, _| {
             let text = each.get_after_help().map(ToString::to_string).unwrap_or_default();
             for line in text.lines().map(str::trim).filter(|line| line.starts_with("vsctl ")) {
-                let line = line.split(" | ").next().unwrap_or_default().split(" > ").next().unwrap_or_default();
+                let line = line
+                    .split(" | ")
+                    .next()
+                    .unwrap_or_default()
+                    .split(" > ")
+                    .next()
+                    .unwrap_or_default();
                 if let Err(error) = command().try_get_matches_from(words(line)) {
                     assert!(!error.use_stderr(), "{line}: {error}");
                 }

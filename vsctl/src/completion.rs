@@ -80,7 +80,10 @@ pub(crate) fn addresses(current: &OsStr) -> Vec<CompletionCandidate> {
     complete_nodes(current, |node| (node.addr, NodeId(node.id).to_string()))
 }
 
-fn complete_nodes(current: &OsStr, named: impl Fn(v1::NodeInfo) -> (String, String)) -> Vec<CompletionCandidate> {
+fn complete_nodes(
+    current: &OsStr,
+    named: impl Fn(v1::NodeInfo) -> (String, String),
+) -> Vec<CompletionCandidate> {
     let ask = async |client: Client| {
         let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
         let nodes = client.admin().list_nodes(request).await.ok()?.into_inner();
@@ -93,9 +96,14 @@ fn complete_nodes(current: &OsStr, named: impl Fn(v1::NodeInfo) -> (String, Stri
 pub(crate) fn jobs(current: &OsStr) -> Vec<CompletionCandidate> {
     let ask = async |client: Client| {
         let consistency = v1::Consistency::Stale.into();
-        let request = v1::ListJobsRequest { consistency, limit: CANDIDATES_MAX, ..Default::default() };
+        let request =
+            v1::ListJobsRequest { consistency, limit: CANDIDATES_MAX, ..Default::default() };
         let jobs = client.admin().list_jobs(request).await.ok()?.into_inner();
-        Some(jobs.items.into_iter().map(|job| (JobId(job.id).to_string(), format!("{} ({})", job.kind, job.state))))
+        Some(
+            jobs.items
+                .into_iter()
+                .map(|job| (JobId(job.id).to_string(), format!("{} ({})", job.kind, job.state))),
+        )
     };
     query_with_timeout(ask).map(|found| candidates(current, found)).unwrap_or_default()
 }
@@ -117,7 +125,10 @@ fn complete_videos(current: &OsStr, statuses: Vec<i32>) -> Vec<CompletionCandida
     query_with_timeout(ask).map(|found| candidates(current, found)).unwrap_or_default()
 }
 
-fn candidates(current: &OsStr, found: impl Iterator<Item = (String, String)>) -> Vec<CompletionCandidate> {
+fn candidates(
+    current: &OsStr,
+    found: impl Iterator<Item = (String, String)>,
+) -> Vec<CompletionCandidate> {
     let typed = current.to_string_lossy();
     let mut out = Vec::new();
     for (id, about) in found {
@@ -155,9 +166,14 @@ fn connection() -> Option<ClientConfig> {
     use clap::{CommandFactory, FromArgMatches};
     // The shell passes the words of the line behind a `--`.
     let words = std::env::args_os().skip_while(|word| word != "--").skip(1);
-    let command = vs_client::cli::flags::with_env_vars(PartialCommandLine::command(), Program::Vsctl);
+    let command =
+        vs_client::cli::flags::with_env_vars(PartialCommandLine::command(), Program::Vsctl);
     let matches = command.try_get_matches_from(endpoint_args(words)).ok()?;
-    PartialCommandLine::from_arg_matches(&matches).ok()?.common.resolve(&matches, Program::Vsctl).ok()
+    PartialCommandLine::from_arg_matches(&matches)
+        .ok()?
+        .common
+        .resolve(&matches, Program::Vsctl)
+        .ok()
 }
 
 /// The program's name and the words about where to ask; all others mean nothing to [`Typed`].

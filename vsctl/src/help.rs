@@ -6,13 +6,36 @@ use clap::{Arg, ArgAction, Command, builder::StyledStr};
 pub(crate) const HELP_COLUMNS: usize = 80;
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Library", &["upload", "ls", "find", "show", "download", "rename", "tag", "rm", "trash", "restore", "purge"]),
+    (
+        "Library",
+        &[
+            "upload", "ls", "find", "show", "download", "rename", "tag", "rm", "trash", "restore",
+            "purge",
+        ],
+    ),
     ("Accounts", &["login", "user", "share"]),
-    ("Cluster", &["status", "top", "doctor", "df", "backup", "node", "cluster", "repair", "redundancy", "job"]),
+    (
+        "Cluster",
+        &[
+            "status",
+            "top",
+            "doctor",
+            "df",
+            "backup",
+            "node",
+            "cluster",
+            "repair",
+            "redundancy",
+            "job",
+        ],
+    ),
 ];
 /// Commands that the overview only names, by line.
 const MORE: &[&[&str]] = &[
-    &["edit", "video", "track", "session", "logout", "token", "audit", "logs", "events", "settings"],
+    &[
+        "edit", "video", "track", "session", "logout", "token", "audit", "logs", "events",
+        "settings",
+    ],
     &["scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
     &["context", "config", "completions", "man", "version", "help"],
 ];
@@ -71,7 +94,8 @@ fn overview(vsctl: &Command) -> StyledStr {
     for (group, names) in GROUPS {
         text.push_str(&format!("{heading}{group}:{heading:#}\n"));
         for name in *names {
-            let about = vsctl.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
+            let about =
+                vsctl.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
             text.push_str(&format!("  {name:<12} {}\n", about.unwrap_or_default()));
         }
     }
@@ -86,7 +110,12 @@ fn overview(vsctl: &Command) -> StyledStr {
 /// The page of global options.
 pub(crate) fn options_page(vsctl: &Command) -> StyledStr {
     Command::new("vsctl")
-        .args(vsctl.get_arguments().filter(|arg| arg.is_global_set()).map(|arg| arg.clone().hide_env(true)))
+        .args(
+            vsctl
+                .get_arguments()
+                .filter(|arg| arg.is_global_set())
+                .map(|arg| arg.clone().hide_env(true)),
+        )
         .disable_help_flag(true)
         .help_template("{all-args}{after-help}")
         .after_help(NOTES)
@@ -97,7 +126,8 @@ pub(crate) fn options_page(vsctl: &Command) -> StyledStr {
 /// `--help` is as short as `-h`; `vsctl help COMMAND` also explains the values of options.
 fn point_to_options(command: Command) -> Command {
     let notes = command.get_after_help().map(|text| format!("{}\n\n{SEE_OPTIONS}", text.ansi()));
-    let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).help("Print help");
+    let help =
+        Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).help("Print help");
     let command = command.disable_help_flag(true).arg(help).mut_subcommands(point_to_options);
     match notes {
         Some(notes) => command.after_help(notes),
@@ -115,11 +145,18 @@ mod tests {
 
     fn check(command: &mut Command, path: &str) {
         let help = command.render_help().to_string();
-        assert!(help.lines().count() <= HELP_LINES, "`{path} --help` has {} lines", help.lines().count());
+        assert!(
+            help.lines().count() <= HELP_LINES,
+            "`{path} --help` has {} lines",
+            help.lines().count()
+        );
         for line in help.lines() {
             assert!(line.chars().count() <= HELP_COLUMNS, "`{path} --help`: {line}");
         }
-        for sub in command.get_subcommands_mut().filter(|sub| sub.get_name() != "help" && !sub.is_hide_set()) {
+        for sub in command
+            .get_subcommands_mut()
+            .filter(|sub| sub.get_name() != "help" && !sub.is_hide_set())
+        {
             let path = format!("{path} {}", sub.get_name());
             check(sub, &path);
         }
@@ -130,17 +167,31 @@ mod tests {
         let mut vsctl = with_short_help(command());
         vsctl.build();
         check(&mut vsctl, "vsctl");
-        check(&mut Command::new("options").override_help(options_page(&command())), "vsctl help options");
+        check(
+            &mut Command::new("options").override_help(options_page(&command())),
+            "vsctl help options",
+        );
     }
 
     #[test]
     fn overview_lists_every_command() {
-        let grouped: Vec<_> =
-            GROUPS.iter().flat_map(|(_, names)| *names).chain(MORE.iter().copied().flatten()).collect();
+        let grouped: Vec<_> = GROUPS
+            .iter()
+            .flat_map(|(_, names)| *names)
+            .chain(MORE.iter().copied().flatten())
+            .collect();
         let vsctl = command();
         for sub in vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()) {
-            assert_eq!(grouped.iter().filter(|name| ***name == sub.get_name()).count(), 1, "{}", sub.get_name());
+            assert_eq!(
+                grouped.iter().filter(|name| ***name == sub.get_name()).count(),
+                1,
+                "{}",
+                sub.get_name()
+            );
         }
-        assert_eq!(grouped.len(), vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()).count() + 1);
+        assert_eq!(
+            grouped.len(),
+            vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()).count() + 1
+        );
     }
 }

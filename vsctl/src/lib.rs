@@ -19,7 +19,9 @@ mod testing;
 use std::{process::ExitCode, time::Duration};
 
 use clap::FromArgMatches;
-use vs_client::cli::{ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal};
+use vs_client::cli::{
+    ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal,
+};
 use vs_core::error::{ErrorCode, Exit, Failure};
 
 use crate::{
@@ -61,7 +63,10 @@ pub fn main() -> ExitCode {
         Ok(app) => app,
         Err(failure) => return report_error(&failure.into(), color),
     };
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(WORKER_THREADS).enable_all().build();
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(WORKER_THREADS)
+        .enable_all()
+        .build();
     let runtime = match runtime {
         Ok(runtime) => runtime,
         Err(error) => return report_error(&error.into(), color),

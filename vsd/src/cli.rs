@@ -21,8 +21,10 @@ use crate::{
 /// The V-Stack daemon: keeps and serves a video library.
 #[derive(Debug, Parser)]
 #[command(name = "vsd", version = version(), max_term_width = 80, arg_required_else_help = true)]
-#[command(after_help = "Examples:\n  vsd dev                  a throwaway library to try things out\n  \
-                  vsd init && vsd serve    a library to keep")]
+#[command(
+    after_help = "Examples:\n  vsd dev                  a throwaway library to try things out\n  \
+                  vsd init && vsd serve    a library to keep"
+)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -43,7 +45,9 @@ enum Command {
     #[command(after_help = "Examples:\n  vsd dev\n  vsd dev --dir /tmp/v --keep --port 7410")]
     Dev(dev::DevArgs),
     /// Check a configuration file.
-    #[command(after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config --print-effective")]
+    #[command(
+        after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config --print-effective"
+    )]
     CheckConfig(CheckArgs),
     /// Ask the node on this machine whether it is ready.
     #[command(
@@ -87,10 +91,12 @@ enum Command {
                             vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
     Rejoin(init::RejoinArgs),
     /// Recover from one node after most voters were lost for good.
-    #[command(after_help = "Changes that only the lost nodes had are lost. Start nodes that come back with\n\
+    #[command(
+        after_help = "Changes that only the lost nodes had are lost. Start nodes that come back with\n\
                             `vsd serve --join ADDR`: they keep their chunks.\n\n\
                             Examples:\n  vsd recover --force-new-cluster --dry-run --data-dir /srv/v\n  \
-                            vsd recover --force-new-cluster --data-dir /srv/v")]
+                            vsd recover --force-new-cluster --data-dir /srv/v"
+    )]
     Recover(recover::RecoverArgs),
 }
 
@@ -150,9 +156,10 @@ pub fn main() -> ExitCode {
         Err(error) => error.exit(),
     };
     let ended = match cli.command {
-        Command::Serve(args) => {
-            args.flags.load().and_then(|config| serve::main(&config, &args.start_mode(), args.dev_faults))
-        }
+        Command::Serve(args) => args
+            .flags
+            .load()
+            .and_then(|config| serve::main(&config, &args.start_mode(), args.dev_faults)),
         Command::Init(args) => init::init(&args).map(|()| Exit::Ok),
         Command::Rejoin(args) => init::rejoin(&args).map(|()| Exit::Ok),
         Command::Dev(args) => dev::main(&args),
@@ -172,7 +179,11 @@ pub fn main() -> ExitCode {
 }
 
 fn check_config(args: &CheckArgs) -> Result<(), Failure> {
-    let sources = ConfigSources { file: args.file.clone(), environment: environment(), overrides: Vec::new() };
+    let sources = ConfigSources {
+        file: args.file.clone(),
+        environment: environment(),
+        overrides: Vec::new(),
+    };
     let config = Config::load(&sources)?;
     let answer = match &args.file {
         _ if args.print_effective => config.to_string(),

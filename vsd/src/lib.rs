@@ -32,7 +32,10 @@ mod tls;
 mod upload;
 
 // a build with planted bugs must not store anybody's videos
-const _: () = assert!(!vs_core::mutant::CAN_INJECT, "vsd is not built with mutants: only `cargo sim` has them");
+const _: () = assert!(
+    !vs_core::mutant::CAN_INJECT,
+    "vsd is not built with mutants: only `cargo sim` has them"
+);
 /// What `benches/` use of the inside.
 #[doc(hidden)]
 pub mod bench {

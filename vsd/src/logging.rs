@@ -43,7 +43,9 @@ fn recent() -> MutexGuard<'static, Recent> {
 pub(crate) fn init_logging(config: &LogConfig) -> Result<(), Failure> {
     // openraft logs every message that a dead node does not take; h2 logs the bytes of headers, and tokens with them
     let filter = EnvFilter::try_new(format!("openraft=off,{},h2::hpack=off", config.level))
-        .map_err(|error| Failure::new(ErrorCode::Config, "log.level is not valid").because(error))?;
+        .map_err(|error| {
+            Failure::new(ErrorCode::Config, "log.level is not valid").because(error)
+        })?;
     let stderr = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
     let stderr = match config.format {
         LogFormat::Json => stderr.json().flatten_event(true).boxed(),
@@ -56,13 +58,18 @@ pub(crate) fn init_logging(config: &LogConfig) -> Result<(), Failure> {
 /// The first lines behind `after`, or else the last ones.
 pub(crate) fn recent_lines(after: Option<u64>, limit: usize) -> Vec<v1::Line> {
     let lines = &recent().lines;
-    let first =
-        after.map_or(lines.len().saturating_sub(limit), |after| lines.partition_point(|line| line.seq <= after));
+    let first = after.map_or(lines.len().saturating_sub(limit), |after| {
+        lines.partition_point(|line| line.seq <= after)
+    });
     lines.range(first..).take(limit).cloned().collect()
 }
 
 pub(crate) fn metrics(to: &mut Metrics) {
-    to.total("log_repeats_total", "Warnings that were not logged again within a minute.", recent().repeats);
+    to.total(
+        "log_repeats_total",
+        "Warnings that were not logged again within a minute.",
+        recent().repeats,
+    );
 }
 
 struct Recorder;
@@ -70,11 +77,18 @@ struct Recorder;
 impl<S: Subscriber> Layer<S> for Recorder {
     fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         let level = *event.metadata().level();
-        let mut line = v1::Line { at_ms: wall_ms(), kind: level.as_str().to_lowercase(), ..Default::default() };
+        let mut line = v1::Line {
+            at_ms: wall_ms(),
+            kind: level.as_str().to_lowercase(),
+            ..Default::default()
+        };
         let mut key = String::new();
         event.record(&mut |field: &Field, value: &dyn fmt::Debug| {
             let text = format!("{value:?}").trim_matches('"').to_owned();
-            key.extend(text.chars().filter(|c| !c.is_ascii_digit() || !CAUSE_FIELDS.contains(&field.name())));
+            key.extend(
+                text.chars()
+                    .filter(|c| !c.is_ascii_digit() || !CAUSE_FIELDS.contains(&field.name())),
+            );
             line.fields.insert(field.name().to_owned(), text);
         });
         line.message = line.fields.remove("message").unwrap_or_default();
@@ -112,12 +126,18 @@ mod tests {
     #[test]
     fn a_warning_is_logged_once_a_minute_for_each_subject() {
         tracing::subscriber::with_default(tracing_subscriber::registry().with(Recorder), || {
-            (0..100).for_each(|nth| tracing::warn!(node = nth % 2, error = format!("after {nth} ms"), "no answer"));
+            (0..100).for_each(|nth| {
+                tracing::warn!(node = nth % 2, error = format!("after {nth} ms"), "no answer")
+            });
         });
-        assert_eq!(recent_lines(None, 100).iter().map(|line| &line.fields["node"]).collect::<Vec<_>>(), ["0", "1"]);
+        assert_eq!(
+            recent_lines(None, 100).iter().map(|line| &line.fields["node"]).collect::<Vec<_>>(),
+            ["0", "1"]
+        );
         let (mut log, began) = (Recent::default(), Instant::now());
-        let logged =
-            (0..150).filter(|s| log.add(v1::Line::default(), Some(String::new()), began + Duration::from_secs(*s)));
+        let logged = (0..150).filter(|s| {
+            log.add(v1::Line::default(), Some(String::new()), began + Duration::from_secs(*s))
+        });
         assert_eq!(logged.collect::<Vec<_>>(), [0, 60, 120]);
     }
 }

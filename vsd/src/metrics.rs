@@ -31,7 +31,13 @@ impl Histogram {
     pub(crate) fn new(bounds_s: &[u32]) -> Self {
         Self {
             sum: 0.0,
-            buckets: bounds_s.iter().copied().map(f64::from).chain([f64::INFINITY]).map(|bound| (bound, 0)).collect(),
+            buckets: bounds_s
+                .iter()
+                .copied()
+                .map(f64::from)
+                .chain([f64::INFINITY])
+                .map(|bound| (bound, 0))
+                .collect(),
         }
     }
 
@@ -57,7 +63,11 @@ struct Family {
 impl Metrics {
     /// Names are without `vsd_`.
     pub(crate) fn push(&mut self, name: &str, help: &'static str, labels: Labels, value: Value) {
-        self.0.entry(name.to_owned()).or_insert(Family { help, values: Vec::new() }).values.push((labels, value));
+        self.0
+            .entry(name.to_owned())
+            .or_insert(Family { help, values: Vec::new() })
+            .values
+            .push((labels, value));
     }
 
     pub(crate) fn total(&mut self, name: &str, help: &'static str, value: u64) {
@@ -76,7 +86,12 @@ impl Metrics {
         }
     }
 
-    pub(crate) fn per_dir(&mut self, name: &str, help: &'static str, values: impl Iterator<Item = (DirId, u64)>) {
+    pub(crate) fn per_dir(
+        &mut self,
+        name: &str,
+        help: &'static str,
+        values: impl Iterator<Item = (DirId, u64)>,
+    ) {
         self.by("dir", &format!("dir_{name}"), help, values.map(|(dir, value)| (dir.0, value)));
     }
 
@@ -104,20 +119,30 @@ impl Collector for Metrics {
                 _ if counter.is_some() => MetricType::Counter,
                 _ => MetricType::Gauge,
             };
-            let mut family = encoder.encode_descriptor(counter.unwrap_or(name), help, None, kind)?;
+            let mut family =
+                encoder.encode_descriptor(counter.unwrap_or(name), help, None, kind)?;
             for (labels, value) in values {
                 let write = |to: &mut MetricEncoder| match value {
-                    Value::Whole(count) if counter.is_some() => to.encode_counter::<NoLabelSet, _, u64>(count, None),
-                    Value::Whole(number) => to.encode_gauge(&i64::try_from(*number).unwrap_or(i64::MAX)),
+                    Value::Whole(count) if counter.is_some() => {
+                        to.encode_counter::<NoLabelSet, _, u64>(count, None)
+                    }
+                    Value::Whole(number) => {
+                        to.encode_gauge(&i64::try_from(*number).unwrap_or(i64::MAX))
+                    }
                     Value::Fraction(number) => to.encode_gauge(number),
-                    Value::Histogram(Histogram { sum, buckets }) => to.encode_histogram::<NoLabelSet>(
-                        *sum,
-                        buckets.iter().map(|bucket| bucket.1).sum(),
-                        buckets,
-                        None,
-                    ),
+                    Value::Histogram(Histogram { sum, buckets }) => to
+                        .encode_histogram::<NoLabelSet>(
+                            *sum,
+                            buckets.iter().map(|bucket| bucket.1).sum(),
+                            buckets,
+                            None,
+                        ),
                 };
-                if labels.is_empty() { write(&mut family) } else { write(&mut family.encode_family(labels)?) }?;
+                if labels.is_empty() {
+                    write(&mut family)
+                } else {
+                    write(&mut family.encode_family(labels)?)
+                }?;
             }
         }
         Ok(())

@@ -26,7 +26,10 @@ pub(crate) fn command_origin<T>(request: &Request<T>) -> Result<CommandOrigin, S
 }
 
 /// The response to an earlier attempt of the same call: names in the request may mean something else by now.
-pub(crate) fn previous_response(view: &View<'_>, origin: CommandOrigin) -> Result<Option<table::Response>, Failure> {
+pub(crate) fn previous_response(
+    view: &View<'_>,
+    origin: CommandOrigin,
+) -> Result<Option<table::Response>, Failure> {
     let CommandOrigin::Client(client, seq) = origin else { return Ok(None) };
     let session = view.client(client).map_err(internal_error)?;
     Ok(session.filter(|session| session.seq == seq).and_then(|session| session.response))
@@ -45,7 +48,9 @@ pub(crate) async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) 
 
 pub(crate) fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
     let found = view.account_named(name).map_err(internal_error)?;
-    found.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no account `{name}`")).hint("vsctl user ls"))
+    found.ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no account `{name}`")).hint("vsctl user ls")
+    })
 }
 
 pub(crate) fn status(failure: Failure) -> Status {
@@ -74,7 +79,10 @@ pub(crate) fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> 
     if token.is_empty() {
         return Ok(None);
     }
-    token.parse().map(Some).map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
+    token
+        .parse()
+        .map(Some)
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
 }
 
 /// How long a video is: as long as its longest video or audio track, or as its source says while there are none.

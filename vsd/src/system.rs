@@ -27,7 +27,8 @@ pub(crate) fn sd_notify(state: &str) {
         Some(name) => SocketAddr::from_abstract_name(name),
         None => SocketAddr::from_pathname(&path),
     };
-    let sent = address.and_then(|address| UnixDatagram::unbound()?.send_to_addr(state.as_bytes(), &address));
+    let sent = address
+        .and_then(|address| UnixDatagram::unbound()?.send_to_addr(state.as_bytes(), &address));
     if let Err(error) = sent {
         tracing::warn!(%error, "cannot notify systemd of {state}");
     }
@@ -59,15 +60,18 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
     let mut stdout = std::io::stdout().lock();
     match stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
-        Err(error) => Err(Failure::new(ErrorCode::LocalFile, "cannot write to standard output").because(error)),
+        Err(error) => {
+            Err(Failure::new(ErrorCode::LocalFile, "cannot write to standard output")
+                .because(error))
+        }
         Ok(()) => Ok(()),
     }
 }
 
 /// A descriptor stays open for each superblock: the usual 1,024 would end at a terabyte.
 pub(crate) fn raise_fd_limit() {
-    let raised =
-        getrlimit(Resource::RLIMIT_NOFILE).and_then(|(_, most)| setrlimit(Resource::RLIMIT_NOFILE, most, most));
+    let raised = getrlimit(Resource::RLIMIT_NOFILE)
+        .and_then(|(_, most)| setrlimit(Resource::RLIMIT_NOFILE, most, most));
     if let Err(error) = raised {
         tracing::warn!(%error, "cannot raise the limit of open files");
     }

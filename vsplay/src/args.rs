@@ -52,7 +52,11 @@ Exit codes: 0 ended or quit, 2 usage, 5 unknown video or track, 7 unreachable,
 #[command(arg_required_else_help = true)]
 pub(crate) struct Args {
     /// Id, unique prefix of it, exact title, or @last; several play in turn
-    #[arg(value_name = "VIDEO-ID|@last", hide_short_help = true, required_unless_present = "folder")]
+    #[arg(
+        value_name = "VIDEO-ID|@last",
+        hide_short_help = true,
+        required_unless_present = "folder"
+    )]
     id: Vec<String>,
     /// Play the videos of an uploaded folder, by file name
     #[arg(long, value_name = "NAME", conflicts_with = "id")]
@@ -173,16 +177,24 @@ pub fn command() -> Command {
     // One line each, so that the help fits the screen.
     flags::with_env_vars(Args::command(), Program::Vsplay)
         .mut_args(|arg| arg.hide_env(true))
-        .mut_args(|arg| if arg.get_help_heading() == Some(BUFFER) { arg.hide_short_help(true) } else { arg })
+        .mut_args(|arg| {
+            if arg.get_help_heading() == Some(BUFFER) { arg.hide_short_help(true) } else { arg }
+        })
         .mut_arg("stale", |arg| arg.help("Do not ask other nodes for the latest state"))
         .mut_arg("verbose", |arg| arg.help("Log to stderr; -vv and -vvv log more"))
-        .mut_arg("color", |arg| arg.help("Colour output: auto, always or never").hide_possible_values(true))
+        .mut_arg("color", |arg| {
+            arg.help("Colour output: auto, always or never").hide_possible_values(true)
+        })
 }
 
 impl Args {
     /// Checks the combination of options.
     pub(crate) fn into_options(self, timeout: Duration) -> Result<Options, Failure> {
-        let player = self.player.unwrap_or(if self.headless { PlayerKind::None } else { PlayerKind::Builtin });
+        let player = self.player.unwrap_or(if self.headless {
+            PlayerKind::None
+        } else {
+            PlayerKind::Builtin
+        });
         let is_fixed = self.output.is_some() || self.no_clock || player.program().is_some();
         let saves_position = self.resume || (!self.headless && self.output.is_none());
         self.check_combinations(player)?;
@@ -236,7 +248,10 @@ impl Args {
         let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
         let conflicts = [
             (is_list && self.output.is_some(), "--output takes one video"),
-            (prefers_nodes && self.scheduler != Scheduler::Smart, "--zone and --cost need --scheduler smart"),
+            (
+                prefers_nodes && self.scheduler != Scheduler::Smart,
+                "--zone and --cost need --scheduler smart",
+            ),
             (
                 self.no_clock && (player != PlayerKind::None || self.speed != 1.0),
                 "--no-clock has neither --player nor --speed",
@@ -247,18 +262,26 @@ impl Args {
             ),
         ];
         let conflict = conflicts.into_iter().find(|(applies, _)| *applies);
-        conflict.map_or(Ok(()), |(_, what)| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help-all`")))
+        conflict.map_or(Ok(()), |(_, what)| {
+            Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help-all`"))
+        })
     }
 
     fn check_ranges(&self) -> Result<(), Failure> {
-        let invalid = |what: String| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help`"));
+        let invalid =
+            |what: String| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help`"));
         if self.end.is_some_and(|end| end <= self.start.unwrap_or_default()) {
             return invalid("--end is not after --start".to_owned());
         }
-        for (name, value) in [("--low-water", self.low_water), ("--start-buffer", self.start_buffer)] {
+        for (name, value) in
+            [("--low-water", self.low_water), ("--start-buffer", self.start_buffer)]
+        {
             if value > self.target_buffer {
                 let target = self.target_buffer.as_secs_f64();
-                return invalid(format!("{name} {} is above --target-buffer {target}", value.as_secs_f64()));
+                return invalid(format!(
+                    "{name} {} is above --target-buffer {target}",
+                    value.as_secs_f64()
+                ));
             }
         }
         Ok(())
@@ -266,16 +289,23 @@ impl Args {
 
     /// Only one output can go to stdout, and none while the dashboard is there.
     fn check_stdout(&self) -> Result<(), Failure> {
-        let flags = [("--output", &self.output), ("--report", &self.report), ("--status-json", &self.status_json)];
-        let to_stdout = |(_, path): &&(&str, &Option<PathBuf>)| path.as_deref().is_some_and(is_stdout);
+        let flags = [
+            ("--output", &self.output),
+            ("--report", &self.report),
+            ("--status-json", &self.status_json),
+        ];
+        let to_stdout =
+            |(_, path): &&(&str, &Option<PathBuf>)| path.as_deref().is_some_and(is_stdout);
         let names: Vec<_> = flags.iter().filter(to_stdout).map(|(name, _)| *name).collect();
         match names.as_slice() {
-            [first, second, ..] => {
-                Err(Failure::new(ErrorCode::Invalid, format!("{first} and {second} cannot both go to stdout")))
-            }
-            [name] if !self.headless => {
-                Err(Failure::new(ErrorCode::Invalid, format!("{name} - needs --headless: the dashboard is on stdout")))
-            }
+            [first, second, ..] => Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("{first} and {second} cannot both go to stdout"),
+            )),
+            [name] if !self.headless => Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("{name} - needs --headless: the dashboard is on stdout"),
+            )),
             _ => Ok(()),
         }
     }
@@ -289,13 +319,18 @@ fn position(text: &str) -> Result<Duration, String> {
     let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
     let fields: Vec<_> = text.split(':').collect();
     let (last, whole) = fields.split_last().ok_or_else(malformed)?;
-    if whole.len() > 2 || fields.iter().any(|field| !field.starts_with(|c: char| c.is_ascii_digit())) {
+    if whole.len() > 2
+        || fields.iter().any(|field| !field.starts_with(|c: char| c.is_ascii_digit()))
+    {
         return Err(malformed());
     }
     let mut minutes = 0u64;
     for field in whole {
         let field: u64 = field.parse().map_err(|_| malformed())?;
-        minutes = minutes.checked_mul(60).and_then(|minutes| minutes.checked_add(field)).ok_or_else(malformed)?;
+        minutes = minutes
+            .checked_mul(60)
+            .and_then(|minutes| minutes.checked_add(field))
+            .ok_or_else(malformed)?;
     }
     let whole = minutes.checked_mul(60).map(Duration::from_secs).ok_or_else(malformed)?;
     let rest = parse_duration(&format!("{last}s")).map_err(|_| malformed())?;
@@ -304,13 +339,21 @@ fn position(text: &str) -> Result<Duration, String> {
 
 /// Parses a duration. A bare number means seconds, as in `--target-buffer 30`.
 fn seconds(text: &str) -> Result<Duration, String> {
-    let with_unit = if text.ends_with(|c: char| c.is_ascii_digit()) { format!("{text}s") } else { text.to_owned() };
+    let with_unit = if text.ends_with(|c: char| c.is_ascii_digit()) {
+        format!("{text}s")
+    } else {
+        text.to_owned()
+    };
     parse_duration(&with_unit).map_err(|error| error.to_string())
 }
 
 fn interval(text: &str) -> Result<Duration, String> {
     let interval = seconds(text)?;
-    if interval < PING_INTERVAL_MIN { Err("must be 100ms or more".to_owned()) } else { Ok(interval) }
+    if interval < PING_INTERVAL_MIN {
+        Err("must be 100ms or more".to_owned())
+    } else {
+        Ok(interval)
+    }
 }
 
 fn concurrency(text: &str) -> Result<usize, String> {
@@ -330,24 +373,38 @@ fn address(text: &str) -> Result<SocketAddr, String> {
 }
 
 fn scheduler() -> impl TypedValueParser<Value = Scheduler> {
-    PossibleValuesParser::new(Scheduler::ALL.map(Scheduler::as_str))
-        .try_map(|name| Scheduler::ALL.into_iter().find(|known| known.as_str() == name).ok_or("unknown"))
+    PossibleValuesParser::new(Scheduler::ALL.map(Scheduler::as_str)).try_map(|name| {
+        Scheduler::ALL.into_iter().find(|known| known.as_str() == name).ok_or("unknown")
+    })
 }
 
 fn cost(text: &str) -> Result<(String, f64), &'static str> {
-    let cost = text.split_once('=').and_then(|(name, price)| Some((name.to_owned(), price.parse().ok()?)));
-    cost.filter(|(_, price)| (0.0..f64::INFINITY).contains(price)).ok_or("write it like n3=0.09 or cloud=0.09")
+    let cost =
+        text.split_once('=').and_then(|(name, price)| Some((name.to_owned(), price.parse().ok()?)));
+    cost.filter(|(_, price)| (0.0..f64::INFINITY).contains(price))
+        .ok_or("write it like n3=0.09 or cloud=0.09")
 }
 
 fn netem(text: &str) -> Result<Scenario, &'static str> {
     let (name, affected) = text.split_once(':').unwrap_or((text, "1"));
-    let affected = affected.parse().ok().filter(|affected| (1..=NODES).contains(affected)).ok_or("N is 1, 2 or 3")?;
-    Ok(Scenario::Profile(Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?, affected))
+    let affected = affected
+        .parse()
+        .ok()
+        .filter(|affected| (1..=NODES).contains(affected))
+        .ok_or("N is 1, 2 or 3")?;
+    Ok(Scenario::Profile(
+        Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?,
+        affected,
+    ))
 }
 
 fn memory(text: &str) -> Result<u64, String> {
     let bytes = parse_bytes(text).map_err(|error| error.to_string())?;
-    if bytes < MEMORY_BYTES_MIN { Err(format!("must be {} or more", human_bytes(MEMORY_BYTES_MIN))) } else { Ok(bytes) }
+    if bytes < MEMORY_BYTES_MIN {
+        Err(format!("must be {} or more", human_bytes(MEMORY_BYTES_MIN)))
+    } else {
+        Ok(bytes)
+    }
 }
 
 #[cfg(test)]
@@ -364,7 +421,8 @@ mod tests {
     #[test]
     fn help_fits_one_screen() {
         command().debug_assert();
-        for help in [command().render_help().to_string(), command().render_long_help().to_string()] {
+        for help in [command().render_help().to_string(), command().render_long_help().to_string()]
+        {
             assert!(help.lines().all(|line| line.chars().count() <= HELP_COLUMNS), "{help}");
             assert!(help.matches("\n  vsplay ").count() >= 2);
         }
@@ -396,16 +454,25 @@ mod tests {
         }
         assert!(parse("vsplay x --headless -O - --report r.json").is_ok());
         let parses = |line: &str| command().try_get_matches_from(line.split(' ')).is_ok();
-        for line in ["vsplay x --no-clock", "vsplay x --mem 1MiB", "vsplay x --concurrency 0", "vsplay x --video mp4"] {
+        for line in [
+            "vsplay x --no-clock",
+            "vsplay x --mem 1MiB",
+            "vsplay x --concurrency 0",
+            "vsplay x --video mp4",
+        ] {
             assert!(!parses(line), "{line}");
         }
     }
 
     #[test]
     fn positions_are_parsed() {
-        for (text, ms) in
-            [("90s", 90_000), ("90", 90_000), ("1:30", 90_000), ("01:02:03.5", 3_723_500), ("2min", 120_000)]
-        {
+        for (text, ms) in [
+            ("90s", 90_000),
+            ("90", 90_000),
+            ("1:30", 90_000),
+            ("01:02:03.5", 3_723_500),
+            ("2min", 120_000),
+        ] {
             assert_eq!(position(text), Ok(Duration::from_millis(ms)), "{text}");
         }
         for bad in ["", ":", "1:", ":1", "1:2:3:4", "-1", "1:-2", "x", "99999999999999999999:0"] {

@@ -58,7 +58,11 @@ impl Chunk {
             Self::Spilled(chunk) => {
                 let mut bytes = vec![0; chunk.length];
                 chunk.file.file.read_exact_at(&mut bytes, chunk.offset)?;
-                if Hash::of(&bytes) == chunk.hash { Ok(bytes.into()) } else { Err(io::Error::other("bad checksum")) }
+                if Hash::of(&bytes) == chunk.hash {
+                    Ok(bytes.into())
+                } else {
+                    Err(io::Error::other("bad checksum"))
+                }
             }
         }
     }
@@ -107,13 +111,21 @@ impl ChunkStore {
         let file = match &self.file {
             Some(file) => file.clone(),
             None => {
-                let file = tempfile::tempfile_in(env::var_os("TMPDIR").unwrap_or(SPILL_DIR.into()))?;
-                self.file.insert(Arc::new(SpillFile { file, free_offsets: Mutex::default() })).clone()
+                let file =
+                    tempfile::tempfile_in(env::var_os("TMPDIR").unwrap_or(SPILL_DIR.into()))?;
+                self.file
+                    .insert(Arc::new(SpillFile { file, free_offsets: Mutex::default() }))
+                    .clone()
             }
         };
         let end = file.file.metadata()?.len().next_multiple_of(CHUNK_BYTES_MAX as u64);
         let offset = lock(&file.free_offsets).pop().unwrap_or(end);
         file.file.write_all_at(bytes, offset)?;
-        Ok(Chunk::Spilled(Arc::new(SpilledChunk { file, offset, length: bytes.len(), hash: Hash::of(bytes) })))
+        Ok(Chunk::Spilled(Arc::new(SpilledChunk {
+            file,
+            offset,
+            length: bytes.len(),
+            hash: Hash::of(bytes),
+        })))
     }
 }

@@ -4,7 +4,10 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use vs_core::text::sanitize;
 
 /// Reads standard error to its end. Returns the last line that was a message.
-pub(crate) async fn read_clock(stderr: impl AsyncRead + Unpin, mut on_clock: impl FnMut(f64)) -> String {
+pub(crate) async fn read_clock(
+    stderr: impl AsyncRead + Unpin,
+    mut on_clock: impl FnMut(f64),
+) -> String {
     let (mut pieces, mut message) = (BufReader::new(stderr).split(b'\r'), String::new());
     while let Ok(Some(piece)) = pieces.next_segment().await {
         for line in String::from_utf8_lossy(&piece).lines() {

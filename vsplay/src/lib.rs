@@ -51,8 +51,13 @@ pub fn main() -> ExitCode {
 }
 
 /// Runs a parsed command line. `color` is set as soon as it is known, for errors.
-fn run_command(matches: &ArgMatches, color: &mut ColorWhen, began: Instant) -> Result<Exit, Failure> {
-    let args = Args::from_arg_matches(matches).map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))?;
+fn run_command(
+    matches: &ArgMatches,
+    color: &mut ColorWhen,
+    began: Instant,
+) -> Result<Exit, Failure> {
+    let args = Args::from_arg_matches(matches)
+        .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))?;
     *color = args.common.color.unwrap_or_default();
     let connection = args.common.resolve(matches, Program::Vsplay)?;
     *color = connection.color.value;
@@ -61,7 +66,8 @@ fn run_command(matches: &ArgMatches, color: &mut ColorWhen, began: Instant) -> R
     if options.headless {
         log_to_stderr(connection.verbose, *color);
     }
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(WORKERS).enable_all().build();
+    let runtime =
+        tokio::runtime::Builder::new_multi_thread().worker_threads(WORKERS).enable_all().build();
     let runtime = runtime.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     let result = runtime.block_on(Box::pin(session::run(options, &connection, began)));
     // A thread may be blocked on the terminal for ever.

@@ -16,13 +16,18 @@ pub(crate) struct Tracks {
     pub(crate) alternatives: Vec<Track>,
 }
 
-pub(crate) fn select_tracks(tracks: &[Track], selection: &TrackSelection) -> Result<Tracks, Failure> {
+pub(crate) fn select_tracks(
+    tracks: &[Track],
+    selection: &TrackSelection,
+) -> Result<Tracks, Failure> {
     let video = if selection.video { selection.quality.as_deref() } else { Some("off") };
     let subs = selection.subs.as_deref().or(Some("off"));
     let (mut selected, mut alternatives) = (Vec::new(), Vec::new());
-    for (kind, name) in
-        [(TrackKind::Video, video), (TrackKind::Audio, selection.audio.as_deref()), (TrackKind::Subtitle, subs)]
-    {
+    for (kind, name) in [
+        (TrackKind::Video, video),
+        (TrackKind::Audio, selection.audio.as_deref()),
+        (TrackKind::Subtitle, subs),
+    ] {
         let chosen = match name {
             Some("off") => None,
             Some(name) => Some(&tracks[find_track(tracks, kind, name)?]),
@@ -40,14 +45,17 @@ pub(crate) fn select_tracks(tracks: &[Track], selection: &TrackSelection) -> Res
         }
     }
     if selected.is_empty() {
-        return Err(Failure::new(ErrorCode::Invalid, "nothing to play").because("both video and audio are off"));
+        return Err(Failure::new(ErrorCode::Invalid, "nothing to play")
+            .because("both video and audio are off"));
     }
     Ok(Tracks { selected, alternatives })
 }
 
 /// The index of the first track of a kind with this name or language.
 pub(crate) fn find_track(tracks: &[Track], kind: TrackKind, name: &str) -> Result<usize, Failure> {
-    let matches = |track: &Track| track.kind == kind && (track.name == name || track.language.as_deref() == Some(name));
+    let matches = |track: &Track| {
+        track.kind == kind && (track.name == name || track.language.as_deref() == Some(name))
+    };
     if let Some(index) = tracks.iter().position(matches) {
         return Ok(index);
     }
@@ -99,7 +107,10 @@ mod tests {
         };
         let ok = |names: &[&str]| Ok(names.iter().map(|name| (*name).to_owned()).collect());
         assert_eq!(selection(None, true, None, None), ok(&["v0", "a0-eng"]));
-        assert_eq!(selection(Some("v0"), true, Some("deu"), Some("s0-deu")), ok(&["v0", "a1-deu", "s0-deu"]));
+        assert_eq!(
+            selection(Some("v0"), true, Some("deu"), Some("s0-deu")),
+            ok(&["v0", "a1-deu", "s0-deu"])
+        );
         assert_eq!(selection(None, false, None, None), ok(&["a0-eng"]));
         assert_eq!(selection(None, true, Some("off"), None), ok(&["v0"]));
         assert_eq!(selection(Some("v9"), true, None, None), Err(ErrorCode::NotFound));

@@ -154,9 +154,14 @@ impl Failure {
     /// Client and server both refuse to remove a node with the last replicas of videos.
     #[must_use]
     pub fn loss_not_accepted(node: NodeId, videos: u64) -> Self {
-        Self::new(ErrorCode::NotConfirmed, format!("removing {node} would lose {}", counted(videos, "video")))
-            .because("start the nodes that are down, or their disks in another machine; nothing was changed")
-            .hint(format!("to give the videos up: `vsctl node rm {node} --lost --accept-loss`"))
+        Self::new(
+            ErrorCode::NotConfirmed,
+            format!("removing {node} would lose {}", counted(videos, "video")),
+        )
+        .because(
+            "start the nodes that are down, or their disks in another machine; nothing was changed",
+        )
+        .hint(format!("to give the videos up: `vsctl node rm {node} --lost --accept-loss`"))
     }
 }
 
@@ -178,7 +183,11 @@ mod tests {
         for &code in ErrorCode::ALL {
             assert_eq!(code.name().parse(), Ok(code));
             if code != ErrorCode::Ambiguous {
-                assert_eq!(code.name()[4..6].parse::<u8>().ok(), Some(code.exit_status() as u8), "{code}");
+                assert_eq!(
+                    code.name()[4..6].parse::<u8>().ok(),
+                    Some(code.exit_status() as u8),
+                    "{code}"
+                );
             }
         }
     }

@@ -39,8 +39,19 @@ impl ChunkGroup {
 
     /// Stripe number `stripe` of a track: its data chunks and then its parity.
     #[must_use]
-    pub fn stripe(asset: AssetId, track: &str, stripe: u64, members: Vec<ChunkRef>, data: usize) -> Self {
-        Self { key: stripe_key(asset, track, stripe), width: members.len(), members, data_count: data }
+    pub fn stripe(
+        asset: AssetId,
+        track: &str,
+        stripe: u64,
+        members: Vec<ChunkRef>,
+        data: usize,
+    ) -> Self {
+        Self {
+            key: stripe_key(asset, track, stripe),
+            width: members.len(),
+            members,
+            data_count: data,
+        }
     }
 
     /// Whether every location holds another member.
@@ -61,16 +72,26 @@ impl ChunkGroup {
     }
 
     /// The node and the member of each location, as far as the layout has nodes.
-    pub fn replica_locations<'a>(&'a self, layout: &Layout) -> impl Iterator<Item = (NodeId, &'a ChunkRef)> + use<'a> {
+    pub fn replica_locations<'a>(
+        &'a self,
+        layout: &Layout,
+    ) -> impl Iterator<Item = (NodeId, &'a ChunkRef)> + use<'a> {
         let nodes = layout.nodes_for(&self.key, self.width);
-        nodes.into_iter().enumerate().map(|(location, node)| (node, &self.members[self.member_at(location)]))
+        nodes
+            .into_iter()
+            .enumerate()
+            .map(|(location, node)| (node, &self.members[self.member_at(location)]))
     }
 
     /// On how many distinct nodes members must be durable before the group counts as stored (DUR-1), in a layout with
     /// this number of nodes.
     #[must_use]
     pub fn write_quorum(&self, layout_nodes: usize) -> usize {
-        let quorum = if self.is_stripe() { self.data_count + 1 } else { self.width.min(layout_nodes) / 2 + 1 };
+        let quorum = if self.is_stripe() {
+            self.data_count + 1
+        } else {
+            self.width.min(layout_nodes) / 2 + 1
+        };
         if injected!(QuorumMiscounted) { quorum - 1 } else { quorum }
     }
 }
@@ -80,7 +101,9 @@ impl Part {
     pub fn groups(&self, asset: AssetId, scheme: Scheme) -> impl Iterator<Item = ChunkGroup> + '_ {
         let chunks = move || self.segments.iter().flat_map(|segment| &segment.chunks).copied();
         let (replicated, coded) = match scheme {
-            Scheme::Replicate(copies) => (Some(chunks().map(move |chunk| ChunkGroup::replicated(chunk, copies))), None),
+            Scheme::Replicate(copies) => {
+                (Some(chunks().map(move |chunk| ChunkGroup::replicated(chunk, copies))), None)
+            }
             Scheme::Erasure { .. } => {
                 let data: Vec<_> = chunks().collect();
                 let stripe = move |(k, parity): (usize, &StripeParity)| {
@@ -96,20 +119,27 @@ impl Part {
     /// The group of a chunk of this part, and its member number there. A chunk without a stripe is a group of its own,
     /// because a node may have it all the same.
     #[must_use]
-    pub fn group_of(&self, asset: AssetId, scheme: Scheme, chunk: &ChunkRef) -> (ChunkGroup, usize) {
+    pub fn group_of(
+        &self,
+        asset: AssetId,
+        scheme: Scheme,
+        chunk: &ChunkRef,
+    ) -> (ChunkGroup, usize) {
         match scheme {
             Scheme::Replicate(copies) => (ChunkGroup::replicated(*chunk, copies), 0),
-            Scheme::Erasure { .. } => {
-                self.stripe_of(asset, chunk).unwrap_or_else(|| (ChunkGroup::replicated(*chunk, 1), 0))
-            }
+            Scheme::Erasure { .. } => self
+                .stripe_of(asset, chunk)
+                .unwrap_or_else(|| (ChunkGroup::replicated(*chunk, 1), 0)),
         }
     }
 
     fn stripe_of(&self, asset: AssetId, chunk: &ChunkRef) -> Option<(ChunkGroup, usize)> {
-        let is_parity = |stripe: &StripeParity| stripe.chunks.iter().any(|parity| parity.hash == chunk.hash);
+        let is_parity =
+            |stripe: &StripeParity| stripe.chunks.iter().any(|parity| parity.hash == chunk.hash);
         let mut data = self.segments.iter().flat_map(|segment| &segment.chunks);
         let of_data = data.position(|data| data.hash == chunk.hash).map(|at| at / STRIPE_DATA);
-        let group = self.stripe_at(asset, of_data.or_else(|| self.parity.iter().position(is_parity))?)?;
+        let group =
+            self.stripe_at(asset, of_data.or_else(|| self.parity.iter().position(is_parity))?)?;
         let member = group.members.iter().position(|member| member.hash == chunk.hash)?;
         Some((group, member))
     }
@@ -122,7 +152,12 @@ impl Part {
         self.stripe(asset, data, self.parity.get(at)?)
     }
 
-    fn stripe(&self, asset: AssetId, mut members: Vec<ChunkRef>, parity: &StripeParity) -> Option<ChunkGroup> {
+    fn stripe(
+        &self,
+        asset: AssetId,
+        mut members: Vec<ChunkRef>,
+        parity: &StripeParity,
+    ) -> Option<ChunkGroup> {
         let data = members.len();
         members.extend(&parity.chunks);
         (data > 0).then(|| ChunkGroup::stripe(asset, &self.track, parity.stripe, members, data))
@@ -144,8 +179,10 @@ mod tests {
             duration_us: 1,
             chunks: chunks.iter().map(|n| chunk(*n)).collect(),
         };
-        let parity =
-            parity.iter().map(|(stripe, chunks)| StripeParity { stripe: *stripe, chunks: chunks.map(chunk).to_vec() });
+        let parity = parity.iter().map(|(stripe, chunks)| StripeParity {
+            stripe: *stripe,
+            chunks: chunks.map(chunk).to_vec(),
+        });
         Part {
             track: "v0".to_owned(),
             index: 0,
@@ -159,14 +196,25 @@ mod tests {
     #[test]
     fn stripes_take_three_chunks_at_a_time_across_segments() {
         let part = part(&[&[1, 2], &[3, 4]], &[(7, [11, 12]), (8, [13, 14])]);
-        let coded: Vec<_> = part.groups(AssetId(5), Scheme::Erasure { data: 3, parity: 2 }).collect();
-        let members = |group: &ChunkGroup| group.members.iter().map(|chunk| chunk.bytes).collect::<Vec<_>>();
-        assert_eq!(coded.iter().map(members).collect::<Vec<_>>(), [vec![1, 2, 3, 11, 12], vec![4, 13, 14]]);
+        let coded: Vec<_> =
+            part.groups(AssetId(5), Scheme::Erasure { data: 3, parity: 2 }).collect();
+        let members =
+            |group: &ChunkGroup| group.members.iter().map(|chunk| chunk.bytes).collect::<Vec<_>>();
+        assert_eq!(
+            coded.iter().map(members).collect::<Vec<_>>(),
+            [vec![1, 2, 3, 11, 12], vec![4, 13, 14]]
+        );
         assert_eq!((coded[0].data_count, coded[0].width, coded[0].write_quorum(9)), (3, 5, 4));
         assert_eq!((coded[1].data_count, coded[1].width, coded[1].write_quorum(9)), (1, 3, 2));
         assert_eq!(coded[1].key, stripe_key(AssetId(5), "v0", 8));
-        for (group, member) in coded.iter().flat_map(|group| (0..group.width).map(move |member| (group, member))) {
-            let found = part.group_of(AssetId(5), Scheme::Erasure { data: 3, parity: 2 }, &group.members[member]);
+        for (group, member) in
+            coded.iter().flat_map(|group| (0..group.width).map(move |member| (group, member)))
+        {
+            let found = part.group_of(
+                AssetId(5),
+                Scheme::Erasure { data: 3, parity: 2 },
+                &group.members[member],
+            );
             assert_eq!(found, (group.clone(), member));
         }
     }
@@ -175,9 +223,15 @@ mod tests {
     fn replicated_chunk_is_a_group_with_one_member() {
         let part = part(&[&[1, 2], &[3]], &[]);
         let copied: Vec<_> = part.groups(AssetId(5), Scheme::Replicate(3)).collect();
-        assert_eq!(copied.iter().map(|group| group.key).collect::<Vec<_>>(), [1, 2, 3].map(|n| chunk(n).hash));
+        assert_eq!(
+            copied.iter().map(|group| group.key).collect::<Vec<_>>(),
+            [1, 2, 3].map(|n| chunk(n).hash)
+        );
         let group = &copied[0];
-        assert_eq!((group.member_at(2), group.location_indexes(0).count(), group.is_stripe()), (0, 3, false));
+        assert_eq!(
+            (group.member_at(2), group.location_indexes(0).count(), group.is_stripe()),
+            (0, 3, false)
+        );
         assert_eq!([1, 2, 3, 5].map(|nodes| group.write_quorum(nodes)), [1, 2, 2, 2]);
     }
 }

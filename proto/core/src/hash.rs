@@ -127,7 +127,8 @@ impl Serialize for Hash {
 
 impl<'de> Deserialize<'de> for Hash {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        serde_bytes::ByteArray::<32>::deserialize(deserializer).map(|bytes| Self(bytes.into_array()))
+        serde_bytes::ByteArray::<32>::deserialize(deserializer)
+            .map(|bytes| Self(bytes.into_array()))
     }
 }
 
@@ -137,10 +138,15 @@ mod tests {
 
     #[test]
     fn both_backends_give_the_known_answer_in_pieces() {
-        for backend in [Backend::Sha2(Sha256::new()), Backend::Ring(digest::Context::new(&digest::SHA256))] {
+        for backend in
+            [Backend::Sha2(Sha256::new()), Backend::Ring(digest::Context::new(&digest::SHA256))]
+        {
             let mut hasher = Hasher(backend);
             vec![b'a'; 1_000_000].chunks(4_099).for_each(|piece| hasher.update(piece));
-            assert_eq!(hasher.finish().to_string(), "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0");
+            assert_eq!(
+                hasher.finish().to_string(),
+                "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0"
+            );
         }
     }
 

@@ -22,7 +22,8 @@ fn write_number(number: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
 /// Reads that form, and any number in full.
 fn parse_number(text: &str) -> Option<u64> {
     let Some((nth, incarnation)) = text.split_once('r') else { return text.parse().ok() };
-    let offset = nth.parse::<u64>().ok()?.checked_sub(1).filter(|offset| offset >> INCARNATION_BIT == 0)?;
+    let offset =
+        nth.parse::<u64>().ok()?.checked_sub(1).filter(|offset| offset >> INCARNATION_BIT == 0)?;
     let incarnation = incarnation.parse::<u16>().ok().filter(|incarnation| *incarnation > 0)?;
     Some(u64::from(incarnation) << INCARNATION_BIT | offset)
 }

@@ -65,7 +65,8 @@ impl Scheme {
     pub const REPLICATED: Self = Self::Replicate(3);
     /// For videos that are rarely watched.
     #[allow(clippy::cast_possible_truncation, reason = "both are small")]
-    pub const ERASURE_CODED: Self = Self::Erasure { data: STRIPE_DATA as u8, parity: STRIPE_PARITY as u8 };
+    pub const ERASURE_CODED: Self =
+        Self::Erasure { data: STRIPE_DATA as u8, parity: STRIPE_PARITY as u8 };
 
     #[must_use]
     pub fn is_erasure_coded(self) -> bool {
@@ -125,7 +126,11 @@ impl Layout {
     ///
     /// # Errors
     /// When the table breaks an invariant of this module.
-    pub fn new(epoch: Epoch, nodes: Vec<LayoutNode>, slots: Vec<Vec<u16>>) -> Result<Self, InvalidLayout> {
+    pub fn new(
+        epoch: Epoch,
+        nodes: Vec<LayoutNode>,
+        slots: Vec<Vec<u16>>,
+    ) -> Result<Self, InvalidLayout> {
         let layout = Self { epoch, nodes, slots };
         layout.check()?;
         Ok(layout)
@@ -155,7 +160,10 @@ impl Layout {
     /// When it breaks an invariant of this module.
     pub fn check(&self) -> Result<(), InvalidLayout> {
         if self.slots.is_empty() || !self.slots.len().is_power_of_two() {
-            return Err(InvalidLayout { slot: 0, why: "the number of slots is not a power of two" });
+            return Err(InvalidLayout {
+                slot: 0,
+                why: "the number of slots is not a power of two",
+            });
         }
         for (slot, list) in self.slots.iter().enumerate() {
             let distinct = (1..list.len()).all(|i| !list[..i].contains(&list[i]));
@@ -163,7 +171,9 @@ impl Layout {
                 () if list.len() > SLOT_NODES_MAX => "too many nodes",
                 () if list.len() != self.slots[0].len() => "another number of nodes than slot 0",
                 () if list.is_empty() && !self.nodes.is_empty() => "no node",
-                () if list.iter().any(|&at| usize::from(at) >= self.nodes.len()) => "a node the layout does not have",
+                () if list.iter().any(|&at| usize::from(at) >= self.nodes.len()) => {
+                    "a node the layout does not have"
+                }
                 () if !distinct => "a node twice",
                 () => continue,
             };
@@ -182,7 +192,11 @@ impl Layout {
     /// The first `n` nodes of the key's slot; fewer when the layout has fewer.
     #[must_use]
     pub fn nodes_for(&self, key: &Hash, n: usize) -> Vec<NodeId> {
-        self.slots[self.slot(key)].iter().take(n).map(|&at| self.nodes[usize::from(at)].id).collect()
+        self.slots[self.slot(key)]
+            .iter()
+            .take(n)
+            .map(|&at| self.nodes[usize::from(at)].id)
+            .collect()
     }
 }
 
@@ -201,7 +215,12 @@ mod tests {
     use super::*;
 
     fn node(id: u64) -> LayoutNode {
-        LayoutNode { id: NodeId(id), zone: "default".to_owned(), weight_milli: 1000, desired_state: DesiredState::In }
+        LayoutNode {
+            id: NodeId(id),
+            zone: "default".to_owned(),
+            weight_milli: 1000,
+            desired_state: DesiredState::In,
+        }
     }
 
     #[test]
@@ -226,7 +245,14 @@ mod tests {
     #[test]
     fn invalid_tables_are_rejected() {
         let nodes = || vec![node(1), node(2)];
-        for slots in [vec![], vec![vec![0]; 3], vec![vec![0, 0]], vec![vec![2]], vec![vec![]], vec![vec![0; 6]]] {
+        for slots in [
+            vec![],
+            vec![vec![0]; 3],
+            vec![vec![0, 0]],
+            vec![vec![2]],
+            vec![vec![]],
+            vec![vec![0; 6]],
+        ] {
             assert!(Layout::new(Epoch(2), nodes(), slots.clone()).is_err(), "{slots:?}");
         }
         assert!(Layout::new(Epoch(2), nodes(), vec![vec![1, 0]]).is_ok());

@@ -134,15 +134,28 @@ impl Part {
     /// When the bytes are no valid part.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         if bytes.len() > PART_BYTES_MAX {
-            return Err(DecodeError::Damaged(format!("{} bytes is too long for a part", bytes.len())));
+            return Err(DecodeError::Damaged(format!(
+                "{} bytes is too long for a part",
+                bytes.len()
+            )));
         }
         let part: Self = codec::decode(bytes)?;
-        let chunks = part.segments.iter().flat_map(|s| &s.chunks).chain(part.parity.iter().flat_map(|p| &p.chunks));
-        let is_valid = |c: &ChunkRef| c.bytes > 0 && usize::try_from(c.bytes).is_ok_and(|n| n <= CHUNK_BYTES_MAX);
+        let chunks = part
+            .segments
+            .iter()
+            .flat_map(|s| &s.chunks)
+            .chain(part.parity.iter().flat_map(|p| &p.chunks));
+        let is_valid = |c: &ChunkRef| {
+            c.bytes > 0 && usize::try_from(c.bytes).is_ok_and(|n| n <= CHUNK_BYTES_MAX)
+        };
         if !chunks.into_iter().all(is_valid) {
             return Err(DecodeError::Damaged("invalid chunk length".to_owned()));
         }
-        if part.segments.iter().any(|s| s.chunks.is_empty() || s.start_us.checked_add(s.duration_us).is_none()) {
+        if part
+            .segments
+            .iter()
+            .any(|s| s.chunks.is_empty() || s.start_us.checked_add(s.duration_us).is_none())
+        {
             return Err(DecodeError::Damaged("an impossible segment".to_owned()));
         }
         Ok(part)
@@ -237,7 +250,8 @@ impl Track {
         let probed = Picture { width: self.width, height: self.height, hdr: None };
         let seen = Picture::from_init(&self.init).unwrap_or(probed);
         // scalers leave pixels that are almost square: 640x360 is not called 641x360
-        let is_close = seen.width.abs_diff(self.width) <= self.width / 100 && seen.height.abs_diff(self.height) <= 1;
+        let is_close = seen.width.abs_diff(self.width) <= self.width / 100
+            && seen.height.abs_diff(self.height) <= 1;
         if is_close { Picture { hdr: seen.hdr, ..probed } } else { seen }
     }
 
@@ -245,7 +259,9 @@ impl Track {
     #[must_use]
     pub fn bitrate_bps(&self) -> u64 {
         let bits = u128::from(self.bytes) * 8_000_000;
-        bits.checked_div(u128::from(self.duration_us)).and_then(|rate| u64::try_from(rate).ok()).unwrap_or(0)
+        bits.checked_div(u128::from(self.duration_us))
+            .and_then(|rate| u64::try_from(rate).ok())
+            .unwrap_or(0)
     }
 }
 

@@ -21,7 +21,8 @@ pub enum NodeState {
 }
 
 impl NodeState {
-    const ALL: [Self; 7] = [Self::Up, Self::Full, Self::Draining, Self::Suspect, Self::Down, Self::Out, Self::Unknown];
+    const ALL: [Self; 7] =
+        [Self::Up, Self::Full, Self::Draining, Self::Suspect, Self::Down, Self::Out, Self::Unknown];
 
     /// The state of this name; unknown for any other text.
     #[must_use]

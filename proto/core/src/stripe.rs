@@ -106,14 +106,21 @@ pub fn rebuild_into<B: AsRef<[u8]>>(
     wanted: &[usize],
     results: &mut [Vec<u8>],
 ) -> Result<(), StripeError> {
-    let lengths: Vec<_> = lengths.iter().map(|length| usize::try_from(*length).unwrap_or(usize::MAX)).collect();
-    if members.len() != data + STRIPE_PARITY || lengths.len() != members.len() || results.len() != wanted.len() {
+    let lengths: Vec<_> =
+        lengths.iter().map(|length| usize::try_from(*length).unwrap_or(usize::MAX)).collect();
+    if members.len() != data + STRIPE_PARITY
+        || lengths.len() != members.len()
+        || results.len() != wanted.len()
+    {
         return Err(StripeError::Malformed(WRONG_NUMBER));
     }
-    if lengths.iter().any(|length| *length > CHUNK_BYTES_MAX) || wanted.iter().any(|at| *at >= members.len()) {
+    if lengths.iter().any(|length| *length > CHUNK_BYTES_MAX)
+        || wanted.iter().any(|at| *at >= members.len())
+    {
         return Err(StripeError::Malformed("a member that cannot exist"));
     }
-    let there = members.iter().enumerate().filter_map(|(at, member)| Some((at, member.as_ref()?.as_ref())));
+    let there =
+        members.iter().enumerate().filter_map(|(at, member)| Some((at, member.as_ref()?.as_ref())));
     let (from, inputs): (Vec<_>, Vec<_>) = there.take(data).unzip();
     if from.len() < data {
         return Err(StripeError::TooFew { have: from.len(), need: data });
@@ -137,12 +144,17 @@ impl ChunkGroup {
         wanted: &[usize],
     ) -> Result<Vec<Vec<u8>>, StripeError> {
         let lengths: Vec<_> = self.members.iter().map(|member| member.bytes).collect();
-        let given = wanted.iter().map(|member| Some(members.get(*member)?.as_ref()?.as_ref().to_vec()));
+        let given =
+            wanted.iter().map(|member| Some(members.get(*member)?.as_ref()?.as_ref().to_vec()));
         let rebuilt = match given.collect() {
             Some(given) => given,
             None => rebuild(members, &lengths, self.data_count, wanted)?,
         };
-        match wanted.iter().zip(&rebuilt).find(|(member, bytes)| Hash::of(bytes) != self.members[**member].hash) {
+        match wanted
+            .iter()
+            .zip(&rebuilt)
+            .find(|(member, bytes)| Hash::of(bytes) != self.members[**member].hash)
+        {
             Some((member, _)) => Err(StripeError::HashMismatch(*member)),
             None => Ok(rebuilt),
         }
@@ -165,16 +177,26 @@ enum Term {
 }
 
 /// For each `wanted` member, how to compute it from the members `from`: `data` of them, in order.
-fn combinations(data: usize, from: &[usize], wanted: &[usize]) -> Result<Vec<LinearCombination>, StripeError> {
-    let is_sum =
-        coefficients(data, &(0..data).collect::<Vec<_>>(), &[data])?.concat().iter().all(|factor| *factor == 1);
+fn combinations(
+    data: usize,
+    from: &[usize],
+    wanted: &[usize],
+) -> Result<Vec<LinearCombination>, StripeError> {
+    let is_sum = coefficients(data, &(0..data).collect::<Vec<_>>(), &[data])?
+        .concat()
+        .iter()
+        .all(|factor| *factor == 1);
     let sum = |nth: usize| {
         let term = |at: usize| {
             let input = from.iter().position(|have| *have == at).map(Term::Input);
             input.or_else(|| wanted[..nth].iter().position(|have| *have == at).map(Term::Result))
         };
         let others = (0..=data).filter(|at| *at != wanted[nth]);
-        others.map(term).collect::<Option<_>>().filter(|_| is_sum && wanted[nth] <= data).map(LinearCombination::Sum)
+        others
+            .map(term)
+            .collect::<Option<_>>()
+            .filter(|_| is_sum && wanted[nth] <= data)
+            .map(LinearCombination::Sum)
     };
     let factors = coefficients(data, from, wanted)?;
     Ok(factors
@@ -185,23 +207,38 @@ fn combinations(data: usize, from: &[usize], wanted: &[usize]) -> Result<Vec<Lin
 }
 
 /// For each `wanted` member, the factors of the members `from`: `data` of them, in order.
-fn coefficients(data: usize, from: &[usize], wanted: &[usize]) -> Result<Vec<Vec<u8>>, StripeError> {
-    static CODECS: [OnceLock<Option<ReedSolomon<Bytewise>>>; STRIPE_DATA] = [const { OnceLock::new() }; STRIPE_DATA];
+fn coefficients(
+    data: usize,
+    from: &[usize],
+    wanted: &[usize],
+) -> Result<Vec<Vec<u8>>, StripeError> {
+    static CODECS: [OnceLock<Option<ReedSolomon<Bytewise>>>; STRIPE_DATA] =
+        [const { OnceLock::new() }; STRIPE_DATA];
     const NO_CODEC: StripeError = StripeError::Malformed("not 1 to 3 data members");
     let codec = data.checked_sub(1).and_then(|at| CODECS.get(at)).ok_or(NO_CODEC)?;
-    let codec = codec.get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY).ok()).as_ref().ok_or(NO_CODEC)?;
+    let codec = codec
+        .get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY).ok())
+        .as_ref()
+        .ok_or(NO_CODEC)?;
     let mut members = vec![None; data + STRIPE_PARITY];
     for (i, at) in from.iter().enumerate() {
         let mut unit = vec![0; data];
         unit[i] = 1;
         members[*at] = Some(unit);
     }
-    codec.reconstruct(&mut members).map_err(|_| StripeError::TooFew { have: from.len(), need: data })?;
+    codec
+        .reconstruct(&mut members)
+        .map_err(|_| StripeError::TooFew { have: from.len(), need: data })?;
     Ok(wanted.iter().filter_map(|at| members[*at].clone()).collect())
 }
 
 /// Computes the results, with these lengths.
-fn combine(inputs: &[&[u8]], combinations: &[LinearCombination], lengths: &[usize], results: &mut [Vec<u8>]) {
+fn combine(
+    inputs: &[&[u8]],
+    combinations: &[LinearCombination],
+    lengths: &[usize],
+    results: &mut [Vec<u8>],
+) {
     for (result, length) in results.iter_mut().zip(lengths) {
         // Old content is overwritten. The system provides new buffers as zeroed memory.
         if result.capacity() < *length {
@@ -225,7 +262,8 @@ fn combine(inputs: &[&[u8]], combinations: &[LinearCombination], lengths: &[usiz
                     sum(&[0, 1, 2].map(|nth| terms.get(nth).map_or(&[][..], term)), block);
                 }
                 LinearCombination::Products(factors) => {
-                    let mut terms = inputs.iter().map(|input| block_of(input, from, to)).zip(factors);
+                    let mut terms =
+                        inputs.iter().map(|input| block_of(input, from, to)).zip(factors);
                     if let Some((input, factor)) = terms.next() {
                         let (filled, padding) = block.split_at_mut(input.len());
                         kernel.multiply(*factor, input, filled);
@@ -294,7 +332,9 @@ impl Kernel {
             Self::Simd if !input.is_empty() => galois_8::mul_slice(factor, input, out),
             _ => {
                 let products = products(factor);
-                out.iter_mut().zip(input).for_each(|(out, byte)| *out = products[usize::from(*byte)]);
+                out.iter_mut()
+                    .zip(input)
+                    .for_each(|(out, byte)| *out = products[usize::from(*byte)]);
             }
         }
     }
@@ -305,7 +345,9 @@ impl Kernel {
             Self::Simd if !input.is_empty() => galois_8::mul_slice_xor(factor, input, out),
             _ => {
                 let products = products(factor);
-                out.iter_mut().zip(input).for_each(|(out, byte)| *out ^= products[usize::from(*byte)]);
+                out.iter_mut()
+                    .zip(input)
+                    .for_each(|(out, byte)| *out ^= products[usize::from(*byte)]);
             }
         }
     }
@@ -314,7 +356,9 @@ impl Kernel {
 /// The products of a factor and every byte.
 fn products(factor: u8) -> [u8; 256] {
     let mut products = [0; 256];
-    (0..=u8::MAX).zip(&mut products).for_each(|(byte, product)| *product = galois_8::mul(factor, byte));
+    (0..=u8::MAX)
+        .zip(&mut products)
+        .for_each(|(byte, product)| *product = galois_8::mul(factor, byte));
     products
 }
 
@@ -419,11 +463,18 @@ mod tests {
     #[test]
     fn parity_is_stable_across_releases() {
         let data = [b"one".as_slice(), b"second", b"3"];
-        let hex = |bytes: &Vec<u8>| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
-        assert_eq!(encode(&data).iter().map(hex).collect::<Vec<_>>(), ["2f0b066f6e64", "5a4f165f5707"]);
+        let hex =
+            |bytes: &Vec<u8>| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
+        assert_eq!(
+            encode(&data).iter().map(hex).collect::<Vec<_>>(),
+            ["2f0b066f6e64", "5a4f165f5707"]
+        );
         assert_eq!(encode(&data[..1]), [b"one", b"one"], "parity of one chunk is that chunk");
-        let summed = [([0, 1, 2], [4, 3]), ([2, 3, 4], [0, 1])].map(|(from, wanted)| combinations(3, &from, &wanted));
-        let is_sum = |recipes: &Result<Vec<_>, _>| matches!(recipes.as_deref(), Ok([_, LinearCombination::Sum(_)]));
+        let summed = [([0, 1, 2], [4, 3]), ([2, 3, 4], [0, 1])]
+            .map(|(from, wanted)| combinations(3, &from, &wanted));
+        let is_sum = |recipes: &Result<Vec<_>, _>| {
+            matches!(recipes.as_deref(), Ok([_, LinearCombination::Sum(_)]))
+        };
         assert!(summed.iter().all(is_sum), "{summed:?}");
         assert_eq!(encode::<&[u8]>(&[]), Vec::<Vec<u8>>::new());
     }
@@ -439,16 +490,22 @@ mod tests {
             rebuild(&[Some("a"); 6], &[1; 6], 4, &[1]),
             rebuild(&[Some("a"), None, None], &[1, u32::MAX, 1], 1, &[1]),
         ];
-        assert!(wrong.iter().all(|answer| matches!(answer, Err(StripeError::Malformed(_)))), "{wrong:?}");
+        assert!(
+            wrong.iter().all(|answer| matches!(answer, Err(StripeError::Malformed(_)))),
+            "{wrong:?}"
+        );
     }
 
     #[test]
     fn rebuild_rejects_hash_mismatch() {
         let mut members = vec![b"one".to_vec(), b"other".to_vec()];
         members.extend(encode(&members));
-        let named =
-            |bytes: &Vec<u8>| ChunkRef { hash: Hash::of(bytes), bytes: u32::try_from(bytes.len()).expect("short") };
-        let mut group = ChunkGroup::stripe(AssetId(1), "v0", 0, members.iter().map(named).collect(), 2);
+        let named = |bytes: &Vec<u8>| ChunkRef {
+            hash: Hash::of(bytes),
+            bytes: u32::try_from(bytes.len()).expect("short"),
+        };
+        let mut group =
+            ChunkGroup::stripe(AssetId(1), "v0", 0, members.iter().map(named).collect(), 2);
         let left = [None, None, Some(&members[2]), Some(&members[3])];
         assert_eq!(group.rebuild(&left, &[1, 0]), Ok(vec![members[1].clone(), members[0].clone()]));
         group.members[1].hash = Hash::of(b"another");

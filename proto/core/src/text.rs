@@ -8,7 +8,11 @@ use unicode_normalization::UnicodeNormalization;
 /// The form in which names are compared: case-folded and in NFC. It is never stored, since it grows with Unicode.
 #[must_use]
 pub fn fold(text: &str) -> String {
-    if text.is_ascii() { text.to_ascii_lowercase() } else { text.nfd().default_case_fold().nfc().collect() }
+    if text.is_ascii() {
+        text.to_ascii_lowercase()
+    } else {
+        text.nfd().default_case_fold().nfc().collect()
+    }
 }
 
 /// Whether two texts differ in nothing but their Unicode form.

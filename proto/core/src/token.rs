@@ -63,7 +63,8 @@ pub struct Token {
 impl Token {
     #[must_use]
     pub fn reveal(&self) -> String {
-        let mut bytes = [&self.cluster.0.as_bytes()[..], &self.authority.0, &self.secret.0].concat();
+        let mut bytes =
+            [&self.cluster.0.as_bytes()[..], &self.authority.0, &self.secret.0].concat();
         bytes.extend_from_slice(&Hash::of(&bytes).0[..CHECK_BYTES]);
         format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(bytes))
     }
@@ -74,7 +75,11 @@ impl Token {
         let (cluster, rest) = fields.split_first_chunk()?;
         let (authority, secret) = rest.split_first_chunk()?;
         let secret = Secret(secret.try_into().ok()?);
-        let token = Self { cluster: ClusterId(Uuid::from_bytes(*cluster)), authority: Hash(*authority), secret };
+        let token = Self {
+            cluster: ClusterId(Uuid::from_bytes(*cluster)),
+            authority: Hash(*authority),
+            secret,
+        };
         Hash::of(fields).0.starts_with(check).then_some(token)
     }
 }
@@ -85,9 +90,12 @@ impl FromStr for Token {
     /// Ignores what editors and mail add: line breaks, spaces and a byte order mark.
     fn from_str(text: &str) -> Result<Self, Failure> {
         let text: String = text.chars().filter(char::is_ascii_graphic).collect();
-        let refused =
-            |what| Failure::new(ErrorCode::Unauthenticated, what).hint("copy all of it again: it begins with vs1_");
-        let encoded = text.strip_prefix(PREFIX).ok_or_else(|| refused("this is no token of V-Stack"))?;
+        let refused = |what| {
+            Failure::new(ErrorCode::Unauthenticated, what)
+                .hint("copy all of it again: it begins with vs1_")
+        };
+        let encoded =
+            text.strip_prefix(PREFIX).ok_or_else(|| refused("this is no token of V-Stack"))?;
         Self::decode(encoded).ok_or_else(|| refused("the token is cut off or mistyped"))
     }
 }
@@ -114,13 +122,19 @@ mod tests {
 
     #[test]
     fn only_a_whole_token_is_read_and_none_is_shown() {
-        let token =
-            Token { cluster: ClusterId::from_random([1; 16]), authority: Hash([2; 32]), secret: Secret([3; 32]) };
+        let token = Token {
+            cluster: ClusterId::from_random([1; 16]),
+            authority: Hash([2; 32]),
+            secret: Secret([3; 32]),
+        };
         let text = token.reveal();
         assert_eq!(format!("\u{feff}{}\r\n {}\n", &text[..70], &text[70..]).parse(), Ok(token));
         for at in 0..text.len() {
             assert!(text[..at].parse::<Token>().is_err());
-            assert!(format!("{}z{}", &text[..at], &text[at + 1..]).parse::<Token>().is_err() || &text[at..=at] == "z");
+            assert!(
+                format!("{}z{}", &text[..at], &text[at + 1..]).parse::<Token>().is_err()
+                    || &text[at..=at] == "z"
+            );
         }
         assert_eq!(redact(&format!("no `{text}` in vs1_a.mp4")), "no `vs1_…` in vs1_a.mp4");
     }

@@ -49,7 +49,8 @@ fn scaled(text: &str, units: &[(&str, u64)]) -> Option<u64> {
         return None;
     }
     let place = 10u128.pow(u32::try_from(fraction.len()).ok()?);
-    let value = whole.parse::<u64>().map(u128::from).ok()?.checked_mul(place)? + fraction.parse::<u128>().ok()?;
+    let value = whole.parse::<u64>().map(u128::from).ok()?.checked_mul(place)?
+        + fraction.parse::<u128>().ok()?;
     u64::try_from(value.checked_mul(u128::from(scale))? / place).ok()
 }
 
@@ -58,7 +59,8 @@ fn scaled(text: &str, units: &[(&str, u64)]) -> Option<u64> {
 /// # Errors
 /// When the text is not a size.
 pub fn parse_bytes(text: &str) -> Result<u64, InvalidQuantity> {
-    let error = || InvalidQuantity { text: text.to_owned(), kind: "size", example: "`512MiB` or `1.5GB`" };
+    let error =
+        || InvalidQuantity { text: text.to_owned(), kind: "size", example: "`512MiB` or `1.5GB`" };
     scaled(text, SIZES).ok_or_else(error)
 }
 
@@ -67,7 +69,11 @@ pub fn parse_bytes(text: &str) -> Result<u64, InvalidQuantity> {
 /// # Errors
 /// When the text is not a duration.
 pub fn parse_duration(text: &str) -> Result<Duration, InvalidQuantity> {
-    let error = || InvalidQuantity { text: text.to_owned(), kind: "duration", example: "`30s`, `5min` or `7d`" };
+    let error = || InvalidQuantity {
+        text: text.to_owned(),
+        kind: "duration",
+        example: "`30s`, `5min` or `7d`",
+    };
     scaled(text, DURATIONS_US).map(Duration::from_micros).ok_or_else(error)
 }
 

@@ -49,7 +49,10 @@ impl From<u8> for ChunkCheckResult {
 /// # Errors
 /// When it has another length.
 pub fn hash_from_wire(bytes: &[u8]) -> Result<Hash, InvalidMessage> {
-    bytes.try_into().map(Hash).map_err(|_| invalid(format!("a hash of {} bytes instead of 32", bytes.len())))
+    bytes
+        .try_into()
+        .map(Hash)
+        .map_err(|_| invalid(format!("a hash of {} bytes instead of 32", bytes.len())))
 }
 
 #[must_use]
@@ -66,10 +69,14 @@ pub fn scheme_to_wire(scheme: Scheme) -> v1::Scheme {
 /// # Errors
 /// When the scheme is absent or its numbers are impossible.
 pub fn scheme_from_wire(scheme: Option<v1::Scheme>) -> Result<Scheme, InvalidMessage> {
-    let small = |n: u32| u8::try_from(n).ok().filter(|n| *n > 0).ok_or_else(|| invalid("an impossible scheme"));
+    let small = |n: u32| {
+        u8::try_from(n).ok().filter(|n| *n > 0).ok_or_else(|| invalid("an impossible scheme"))
+    };
     match scheme.and_then(|scheme| scheme.kind) {
         Some(v1::scheme::Kind::Replicate(n)) => Ok(Scheme::Replicate(small(n)?)),
-        Some(v1::scheme::Kind::Erasure(e)) => Ok(Scheme::Erasure { data: small(e.data)?, parity: small(e.parity)? }),
+        Some(v1::scheme::Kind::Erasure(e)) => {
+            Ok(Scheme::Erasure { data: small(e.data)?, parity: small(e.parity)? })
+        }
         None => Err(invalid("no scheme")),
     }
 }
@@ -105,11 +112,13 @@ impl TryFrom<v1::Layout> for Layout {
             })
         };
         let nodes = layout.nodes.into_iter().map(node).collect::<Result<_, InvalidMessage>>()?;
-        let position = |at: u32| u16::try_from(at).map_err(|_| invalid("a slot names an impossible node"));
+        let position =
+            |at: u32| u16::try_from(at).map_err(|_| invalid("a slot names an impossible node"));
         let flat = layout.slots.into_iter().map(position).collect::<Result<Vec<_>, _>>()?;
         let width = usize::try_from(layout.width).unwrap_or(0).max(1);
         let slots = flat.chunks(width).map(<[u16]>::to_vec).collect();
-        Self::new(Epoch(layout.epoch), nodes, slots).map_err(|error| invalid(format!("layout: {error}")))
+        Self::new(Epoch(layout.epoch), nodes, slots)
+            .map_err(|error| invalid(format!("layout: {error}")))
     }
 }
 
@@ -175,10 +184,16 @@ impl TryFrom<v1::ManifestTrack> for Track {
 
     fn try_from(track: v1::ManifestTrack) -> Result<Self, InvalidMessage> {
         let info = track.info.ok_or_else(|| invalid("a track without its description"))?;
-        let kind = [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle, TrackKind::Poster]
-            .into_iter()
-            .find(|kind| kind.as_str() == info.kind)
-            .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
+        let kind = [
+            TrackKind::Original,
+            TrackKind::Video,
+            TrackKind::Audio,
+            TrackKind::Subtitle,
+            TrackKind::Poster,
+        ]
+        .into_iter()
+        .find(|kind| kind.as_str() == info.kind)
+        .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
         let part = |part: v1::PartRef| {
             Ok(PartRef {
                 hash: hash_from_wire(&part.hash)?,
@@ -241,7 +256,11 @@ impl v1::Video {
 
     #[must_use]
     pub fn status_name(&self) -> &'static str {
-        if self.damaged && self.status() == v1::VideoStatus::Ready { Self::DAMAGED } else { self.status().name() }
+        if self.damaged && self.status() == v1::VideoStatus::Ready {
+            Self::DAMAGED
+        } else {
+            self.status().name()
+        }
     }
 }
 
@@ -270,7 +289,10 @@ mod tests {
     #[test]
     fn hostile_messages_are_refused() {
         assert!(hash_from_wire(&[0; 31]).is_err());
-        assert!(scheme_from_wire(Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(0)) })).is_err());
+        assert!(
+            scheme_from_wire(Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(0)) }))
+                .is_err()
+        );
         let mut bad = v1::Layout::from(&layout());
         bad.slots[0] = 70_000;
         assert!(Layout::try_from(bad.clone()).is_err());

@@ -22,12 +22,13 @@ mod session;
 mod status;
 
 pub use crate::convert::{
-    ChunkCheckResult, InvalidMessage, hash_from_wire, parse_tag, scheme_from_wire, scheme_to_wire, track_info,
+    ChunkCheckResult, InvalidMessage, hash_from_wire, parse_tag, scheme_from_wire, scheme_to_wire,
+    track_info,
 };
 pub use crate::session::{CLIENT_KEY, CallId, SEQ_KEY};
 pub use crate::status::{
-    FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node, leader_from_status,
-    status_from_failure,
+    FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node,
+    leader_from_status, status_from_failure,
 };
 
 /// The compiled `.proto` files, for the reflection service.

@@ -33,11 +33,15 @@ impl CallId {
         let text = |key| metadata.get(key).map(|value| value.to_str().unwrap_or_default());
         let (client, seq) = match (text(CLIENT_KEY), text(SEQ_KEY)) {
             (None, None) => return Ok(None),
-            (client, seq) => (client.unwrap_or_default().parse().ok(), seq.unwrap_or_default().parse().ok()),
+            (client, seq) => {
+                (client.unwrap_or_default().parse().ok(), seq.unwrap_or_default().parse().ok())
+            }
         };
         match client.zip(seq.filter(|seq| *seq > 0 && *seq < u64::MAX)) {
             Some((client, seq)) => Ok(Some(Self { client, seq })),
-            None => Err(InvalidMessage(format!("{CLIENT_KEY} must be a UUID and {SEQ_KEY} a number from 1"))),
+            None => Err(InvalidMessage(format!(
+                "{CLIENT_KEY} must be a UUID and {SEQ_KEY} a number from 1"
+            ))),
         }
     }
 }
@@ -56,8 +60,14 @@ mod tests {
         metadata.insert(SEQ_KEY, 0.into());
         assert!(CallId::from_metadata(&metadata).is_err(), "numbers begin at 1");
         metadata.insert(SEQ_KEY, u64::MAX.into());
-        assert!(CallId::from_metadata(&metadata).is_err(), "no command has the greatest number there is");
+        assert!(
+            CallId::from_metadata(&metadata).is_err(),
+            "no command has the greatest number there is"
+        );
         metadata.remove(SEQ_KEY);
-        assert!(CallId::from_metadata(&metadata).is_err(), "a repeat without its number would be applied twice");
+        assert!(
+            CallId::from_metadata(&metadata).is_err(),
+            "a repeat without its number would be applied twice"
+        );
     }
 }

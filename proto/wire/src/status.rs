@@ -18,13 +18,19 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         | ErrorCode::Config
         | ErrorCode::Ambiguous
         | ErrorCode::NotConfirmed => Grpc::InvalidArgument,
-        ErrorCode::LocalFile | ErrorCode::TargetMissed | ErrorCode::DataDir => Grpc::FailedPrecondition,
+        ErrorCode::LocalFile | ErrorCode::TargetMissed | ErrorCode::DataDir => {
+            Grpc::FailedPrecondition
+        }
         ErrorCode::Denied => Grpc::PermissionDenied,
         ErrorCode::Unauthenticated | ErrorCode::Untrusted => Grpc::Unauthenticated,
         ErrorCode::NotFound => Grpc::NotFound,
-        ErrorCode::Conflict | ErrorCode::WrongOffset | ErrorCode::OtherCluster => Grpc::FailedPrecondition,
+        ErrorCode::Conflict | ErrorCode::WrongOffset | ErrorCode::OtherCluster => {
+            Grpc::FailedPrecondition
+        }
         ErrorCode::Fenced => Grpc::Aborted,
-        ErrorCode::NoQuorum | ErrorCode::Unreachable | ErrorCode::Busy | ErrorCode::NotLeader => Grpc::Unavailable,
+        ErrorCode::NoQuorum | ErrorCode::Unreachable | ErrorCode::Busy | ErrorCode::NotLeader => {
+            Grpc::Unavailable
+        }
         ErrorCode::Integrity => Grpc::DataLoss,
         ErrorCode::Timeout => Grpc::DeadlineExceeded,
         ErrorCode::NoSpace | ErrorCode::Limited => Grpc::ResourceExhausted,

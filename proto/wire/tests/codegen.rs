@@ -8,7 +8,8 @@ fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let protos = ["access", "admin", "common", "fault", "meta", "operations", "peer", "upload"]
         .map(|name| format!("vs/v1/{name}.proto"));
-    let descriptors = protox::compile(&protos, [root.join("..")]).expect("the .proto files compile");
+    let descriptors =
+        protox::compile(&protos, [root.join("..")]).expect("the .proto files compile");
     let fresh = tempfile::tempdir().expect("a scratch folder");
     tonic_prost_build::configure()
         .bytes(".vs.v1.AppendRequest.data")
@@ -19,7 +20,8 @@ fn generated_code_is_current() {
         .out_dir(fresh.path())
         .compile_fds(descriptors.clone())
         .expect("code is generated");
-    fs::write(fresh.path().join("vs.v1.bin"), prost::Message::encode_to_vec(&descriptors)).expect("written");
+    fs::write(fresh.path().join("vs.v1.bin"), prost::Message::encode_to_vec(&descriptors))
+        .expect("written");
 
     for name in ["vs.v1.rs", "vs.v1.bin"] {
         let made = fs::read(fresh.path().join(name)).expect("the generator wrote it");

@@ -59,10 +59,14 @@ struct Package {
 
 pub(crate) fn build(root: &Path, with_simulator: bool) -> Result<Built> {
     let metadata = cargo(root, &["metadata", "--no-deps", "--format-version=1"])?;
-    let workspace: Workspace = serde_json::from_str(&metadata).context("cannot read the output of cargo metadata")?;
+    let workspace: Workspace =
+        serde_json::from_str(&metadata).context("cannot read the output of cargo metadata")?;
 
-    let mut programs =
-        build_tests(root, &workspace, &["--workspace", "--exclude", SIMULATOR, "--profile=test", "--bins"])?;
+    let mut programs = build_tests(
+        root,
+        &workspace,
+        &["--workspace", "--exclude", SIMULATOR, "--profile=test", "--bins"],
+    )?;
     if with_simulator {
         programs.extend(build_tests(
             root,
@@ -75,13 +79,20 @@ pub(crate) fn build(root: &Path, with_simulator: bool) -> Result<Built> {
 }
 
 fn build_tests(root: &Path, workspace: &Workspace, selection: &[&str]) -> Result<Vec<TestProgram>> {
-    let messages =
-        cargo(root, &[&["build", "--tests", "--message-format=json-render-diagnostics"], selection].concat())?;
+    let messages = cargo(
+        root,
+        &[&["build", "--tests", "--message-format=json-render-diagnostics"], selection].concat(),
+    )?;
 
     let mut programs = Vec::new();
     for line in messages.lines() {
-        let message = serde_json::from_str(line).with_context(|| format!("cannot read this line of cargo: {line}"))?;
-        let Message::Artifact { package_id, profile: Profile { test: true }, executable: Some(executable) } = message
+        let message = serde_json::from_str(line)
+            .with_context(|| format!("cannot read this line of cargo: {line}"))?;
+        let Message::Artifact {
+            package_id,
+            profile: Profile { test: true },
+            executable: Some(executable),
+        } = message
         else {
             continue;
         };
@@ -89,7 +100,11 @@ fn build_tests(root: &Path, workspace: &Workspace, selection: &[&str]) -> Result
         let package = workspace.packages.iter().find(|package| package.id == package_id);
         let package = package.with_context(|| format!("{package_id} is not in the workspace"))?;
         let folder = package.manifest_path.parent().context("a Cargo.toml is in no folder")?;
-        programs.push(TestProgram { package: package.name.clone(), folder: folder.to_owned(), executable });
+        programs.push(TestProgram {
+            package: package.name.clone(),
+            folder: folder.to_owned(),
+            executable,
+        });
     }
     Ok(programs)
 }
@@ -101,7 +116,9 @@ fn cargo(root: &Path, args: &[&str]) -> Result<String> {
 
     // `cargo run` has described this crate in variables. Some build scripts watch them, and would run again.
     for (name, _) in env::vars_os() {
-        if name.to_str().is_some_and(|name| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_")) {
+        if name.to_str().is_some_and(|name| {
+            name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_")
+        }) {
             command.env_remove(name);
         }
     }

@@ -52,9 +52,14 @@ pub(crate) fn list(root: &Path, built: &Built) -> Result<Catalog> {
 
 fn functions(program: &TestProgram, flags: &[&str]) -> Result<BTreeSet<String>> {
     let path = program.executable.display();
-    let output = Command::new(&program.executable).args(["--list", "--format=terse"]).args(flags).output();
+    let output =
+        Command::new(&program.executable).args(["--list", "--format=terse"]).args(flags).output();
     let output = output.with_context(|| format!("cannot start {path}"))?;
-    ensure!(output.status.success(), "{path} does not list its tests: {}", String::from_utf8_lossy(&output.stderr));
+    ensure!(
+        output.status.success(),
+        "{path} does not list its tests: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
 
     let list = String::from_utf8(output.stdout)?;
     Ok(list.lines().filter_map(|line| line.strip_suffix(": test")).map(str::to_owned).collect())
@@ -73,7 +78,9 @@ fn rust_test(program: &TestProgram, function: &str) -> Test {
 
 fn browser_tests(root: &Path) -> Result<Vec<Test>> {
     let mut tests = Vec::new();
-    for entry in fs::read_dir(root.join(BROWSER_FOLDER)).with_context(|| format!("cannot list {BROWSER_FOLDER}"))? {
+    for entry in fs::read_dir(root.join(BROWSER_FOLDER))
+        .with_context(|| format!("cannot list {BROWSER_FOLDER}"))?
+    {
         let file = entry?.file_name().to_string_lossy().into_owned();
         let Some(subject) = file.strip_suffix(".test.js") else { continue };
 

@@ -69,7 +69,8 @@ fn run(args: &Args) -> Result<bool> {
     let tests = select(catalog.tests, args, &schedule)?;
 
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    let slots = Slots { shared: args.jobs.map_or(cores * TESTS_PER_CORE, NonZero::get), background: cores };
+    let slots =
+        Slots { shared: args.jobs.map_or(cores * TESTS_PER_CORE, NonZero::get), background: cores };
     let mut report = Report::begin(tests.len());
     pool::run(schedule.order(tests), slots, &mut report)?;
 
@@ -82,11 +83,15 @@ fn run(args: &Args) -> Result<bool> {
 }
 
 fn select(mut tests: Vec<Test>, args: &Args, schedule: &Schedule) -> Result<Vec<Test>> {
-    if let Some(word) = args.words.iter().find(|word| !tests.iter().any(|test| test.name.contains(*word))) {
+    if let Some(word) =
+        args.words.iter().find(|word| !tests.iter().any(|test| test.name.contains(*word)))
+    {
         bail!("no test has `{word}` in its name; tests/README.md lists the subjects");
     }
 
-    let is_named = |test: &Test| args.words.is_empty() || args.words.iter().any(|word| test.name.contains(word));
+    let is_named = |test: &Test| {
+        args.words.is_empty() || args.words.iter().any(|word| test.name.contains(word))
+    };
     tests.retain(is_named);
     if args.quick {
         tests.retain(|test| schedule.is_quick(&test.name));
@@ -98,8 +103,9 @@ fn select(mut tests: Vec<Test>, args: &Args, schedule: &Schedule) -> Result<Vec<
 
 /// This is read at run time, because a target folder, and this program in it, may be shared by several checkouts.
 fn repository_root() -> Result<PathBuf> {
-    let own_folder =
-        env::var_os("CARGO_MANIFEST_DIR").context("cargo has not started this program; run `make test`")?;
-    let root = Path::new(&own_folder).ancestors().nth(2).context("this crate is not in tests/runner")?;
+    let own_folder = env::var_os("CARGO_MANIFEST_DIR")
+        .context("cargo has not started this program; run `make test`")?;
+    let root =
+        Path::new(&own_folder).ancestors().nth(2).context("this crate is not in tests/runner")?;
     Ok(root.to_owned())
 }

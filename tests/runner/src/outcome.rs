@@ -54,7 +54,10 @@ impl Outcome {
         Self {
             passed: total(output, "# pass "),
             failed: total(output, "# fail ") + total(output, "# cancelled "),
-            skipped: reasons.filter(|reason| *reason != LEFT_TO_ANOTHER_COMMAND).map(str::to_owned).collect(),
+            skipped: reasons
+                .filter(|reason| *reason != LEFT_TO_ANOTHER_COMMAND)
+                .map(str::to_owned)
+                .collect(),
         }
     }
 }
@@ -83,7 +86,10 @@ mod tests {
         let skipped = format!("skipped: no zsh\n{RUST_PASSED}");
         let expected = Outcome { passed: 0, failed: 0, skipped: vec!["no zsh".to_owned()] };
         assert_eq!(Outcome::read(Harness::Rust, true, &skipped), expected);
-        assert_eq!(counts(Harness::Rust, true, &format!("4 files skipped: too small\n{RUST_PASSED}")), (1, 0, 0));
+        assert_eq!(
+            counts(Harness::Rust, true, &format!("4 files skipped: too small\n{RUST_PASSED}")),
+            (1, 0, 0)
+        );
 
         let expected = Outcome { passed: 2, failed: 0, skipped: vec!["no disk".to_owned()] };
         assert_eq!(Outcome::read(Harness::Node, true, NODE), expected);
@@ -98,7 +104,10 @@ mod tests {
 
         assert_eq!(counts(Harness::Node, false, NODE), (2, 1, 1));
         assert_eq!(counts(Harness::Node, true, ""), (0, 1, 0));
-        assert_eq!(counts(Harness::Node, true, "ok 1 # SKIP only in `make browsers`\n# tests 1\n"), (0, 0, 0));
+        assert_eq!(
+            counts(Harness::Node, true, "ok 1 # SKIP only in `make browsers`\n# tests 1\n"),
+            (0, 0, 0)
+        );
         assert_eq!(counts(Harness::Node, false, "# pass 1\n# fail 2\n# cancelled 1\n"), (1, 3, 0));
     }
 }

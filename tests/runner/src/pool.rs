@@ -49,13 +49,16 @@ pub(crate) fn run(planned: Vec<Planned>, slots: Slots, report: &mut Report) -> R
     }
 
     // A test that waits for room holds up only those of its own queue.
-    let (background, foreground) = planned.into_iter().partition(|planned| planned.lane == Lane::Background);
+    let (background, foreground) =
+        planned.into_iter().partition(|planned| planned.lane == Lane::Background);
     let mut queues: [VecDeque<Planned>; 2] = [foreground, background];
     let mut running: Vec<Running> = Vec::new();
 
     loop {
         for queue in &mut queues {
-            while let Some(next) = queue.pop_front_if(|next| slots.have_room(next.lane, &lanes(&running))) {
+            while let Some(next) =
+                queue.pop_front_if(|next| slots.have_room(next.lane, &lanes(&running)))
+            {
                 running.push(Running::start(next)?);
             }
         }
@@ -91,8 +94,13 @@ mod tests {
 
     fn script(lane: Lane, folder: &Path, script: &str) -> Planned {
         let args = vec!["-ec".to_owned(), script.to_owned()];
-        let test =
-            Test { name: script.to_owned(), harness: Harness::Rust, program: "sh".into(), args, folder: folder.into() };
+        let test = Test {
+            name: script.to_owned(),
+            harness: Harness::Rust,
+            program: "sh".into(),
+            args,
+            folder: folder.into(),
+        };
         Planned { test, lane }
     }
 
@@ -108,7 +116,11 @@ mod tests {
         let planned = vec![
             script(Lane::Background, folder, &format!("{}; {PASS}", meet("background", "alone"))),
             script(Lane::Shared, folder, &format!("sleep 0.2; [ ! -e alone ]; {PASS}")),
-            script(Lane::Alone, folder, &format!("{}; sleep 0.2; touch over; {PASS}", meet("alone", "background"))),
+            script(
+                Lane::Alone,
+                folder,
+                &format!("{}; sleep 0.2; touch over; {PASS}", meet("alone", "background")),
+            ),
             script(Lane::Shared, folder, &format!("[ -e over ]; {PASS}")),
         ];
 
@@ -120,8 +132,10 @@ mod tests {
 
     #[test]
     fn a_failure_fails_the_run_and_stops_no_other_test() {
-        let scripts = ["exit 1".to_owned(), format!("echo 'skipped: no tool' >&2; {PASS}"), PASS.to_owned()];
-        let planned: Vec<_> = scripts.iter().map(|text| script(Lane::Shared, Path::new("."), text)).collect();
+        let scripts =
+            ["exit 1".to_owned(), format!("echo 'skipped: no tool' >&2; {PASS}"), PASS.to_owned()];
+        let planned: Vec<_> =
+            scripts.iter().map(|text| script(Lane::Shared, Path::new("."), text)).collect();
 
         let mut report = Report::begin(planned.len());
         run(planned, Slots { shared: 1, background: 1 }, &mut report).expect("the pool runs");

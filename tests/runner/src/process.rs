@@ -61,9 +61,14 @@ impl Running {
                 command
             }
         };
-        command.args(&test.args).current_dir(&test.folder).env("CARGO_MANIFEST_DIR", &test.folder).process_group(0);
+        command
+            .args(&test.args)
+            .current_dir(&test.folder)
+            .env("CARGO_MANIFEST_DIR", &test.folder)
+            .process_group(0);
 
-        let output = tempfile::tempfile().context("cannot create a file for the output of a test")?;
+        let output =
+            tempfile::tempfile().context("cannot create a file for the output of a test")?;
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output.try_clone()?);
 
         let child = command.spawn().with_context(|| format!("cannot start {command:?}"))?;

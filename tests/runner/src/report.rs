@@ -27,7 +27,12 @@ pub(crate) struct Report {
 impl Report {
     pub(crate) fn begin(expected: usize) -> Self {
         println!("running {expected} tests");
-        Self { expected, ended: Vec::new(), began: Instant::now(), progress_printed: Instant::now() }
+        Self {
+            expected,
+            ended: Vec::new(),
+            began: Instant::now(),
+            progress_printed: Instant::now(),
+        }
     }
 
     pub(crate) fn add(&mut self, ended: Ended) {
@@ -40,7 +45,12 @@ impl Report {
     pub(crate) fn print_progress_if_due(&mut self) {
         if self.progress_printed.elapsed() >= PROGRESS_INTERVAL {
             self.progress_printed = Instant::now();
-            println!("{} of {} have ended after {} s", self.ended.len(), self.expected, self.began.elapsed().as_secs());
+            println!(
+                "{} of {} have ended after {} s",
+                self.ended.len(),
+                self.expected,
+                self.began.elapsed().as_secs()
+            );
         }
     }
 
@@ -56,7 +66,12 @@ impl Report {
     pub(crate) fn write_times(&self, path: &Path) -> Result<()> {
         let mut table = "wall_s\tprocessor_s\ttest\n".to_owned();
         for test in self.slowest_first() {
-            table += &format!("{:.2}\t{:.2}\t{}\n", test.wall.as_secs_f64(), test.processor.as_secs_f64(), test.name);
+            table += &format!(
+                "{:.2}\t{:.2}\t{}\n",
+                test.wall.as_secs_f64(),
+                test.processor.as_secs_f64(),
+                test.name
+            );
         }
         fs::write(path, table).with_context(|| format!("cannot write {}", path.display()))
     }
@@ -65,10 +80,19 @@ impl Report {
     pub(crate) fn print_summary(&self, ignored: Option<usize>) {
         println!("\n  wall  processor  slowest tests");
         for test in self.slowest_first().into_iter().take(SLOWEST_SHOWN) {
-            println!("{:4} s  {:7} s  {}", test.wall.as_secs(), test.processor.as_secs(), test.name);
+            println!(
+                "{:4} s  {:7} s  {}",
+                test.wall.as_secs(),
+                test.processor.as_secs(),
+                test.name
+            );
         }
         let processor: Duration = self.ended.iter().map(|test| test.processor).sum();
-        println!("{:4} s  {:7} s  all tests\n", self.began.elapsed().as_secs(), processor.as_secs());
+        println!(
+            "{:4} s  {:7} s  all tests\n",
+            self.began.elapsed().as_secs(),
+            processor.as_secs()
+        );
 
         for test in &self.ended {
             for reason in &test.outcome.skipped {

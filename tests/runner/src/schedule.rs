@@ -10,8 +10,7 @@ use crate::catalog::Test;
 
 const RULES_FILE: &str = "tests/runner/schedule.toml";
 const TIMES_FILE: &str = "tests/runner/times.toml";
-const TIMES_HEADER: &str =
-    "# Seconds that the slow tests took, to start the longest first. `make test ARGS=--save-times` writes this file.\n";
+const TIMES_HEADER: &str = "# Seconds that the slow tests took, to start the longest first. `make test ARGS=--save-times` writes this file.\n";
 /// The order of quicker tests makes no difference.
 const SAVED_TIME_MIN: Duration = Duration::from_secs(3);
 
@@ -58,7 +57,10 @@ impl Schedule {
         let Rules { alone, background, quick } = &self.rules;
         for prefix in alone.iter().chain(background).chain(quick) {
             let is_used = all_tests.iter().any(|test| test.name.starts_with(prefix));
-            ensure!(is_used, "{RULES_FILE} names `{prefix}`, but no test begins like that; correct or remove the line");
+            ensure!(
+                is_used,
+                "{RULES_FILE} names `{prefix}`, but no test begins like that; correct or remove the line"
+            );
         }
         Ok(())
     }
@@ -70,8 +72,11 @@ impl Schedule {
     /// The longest tests come first, so that no core waits for one at the end. Those that run alone come before all,
     /// while the background lane still has work for the cores that they leave idle.
     pub(crate) fn order(&self, tests: Vec<Test>) -> Vec<Planned> {
-        let mut planned: Vec<_> = tests.into_iter().map(|test| Planned { lane: self.lane(&test.name), test }).collect();
-        planned.sort_by_key(|Planned { test, lane }| (*lane != Lane::Alone, Reverse(self.seconds.get(&test.name))));
+        let mut planned: Vec<_> =
+            tests.into_iter().map(|test| Planned { lane: self.lane(&test.name), test }).collect();
+        planned.sort_by_key(|Planned { test, lane }| {
+            (*lane != Lane::Alone, Reverse(self.seconds.get(&test.name)))
+        });
         planned
     }
 
@@ -91,11 +96,15 @@ fn begins_with_any(name: &str, prefixes: &[String]) -> bool {
 }
 
 fn read_toml<T: DeserializeOwned>(root: &Path, file: &str) -> Result<T> {
-    let text = fs::read_to_string(root.join(file)).with_context(|| format!("cannot read {file}"))?;
+    let text =
+        fs::read_to_string(root.join(file)).with_context(|| format!("cannot read {file}"))?;
     toml::from_str(&text).with_context(|| format!("cannot read {file}"))
 }
 
-pub(crate) fn save_times<'a>(root: &Path, times: impl Iterator<Item = (&'a str, Duration)>) -> Result<()> {
+pub(crate) fn save_times<'a>(
+    root: &Path,
+    times: impl Iterator<Item = (&'a str, Duration)>,
+) -> Result<()> {
     let slow = times.filter(|(_, took)| *took >= SAVED_TIME_MIN);
     let seconds: BTreeMap<_, _> = slow.map(|(name, took)| (name, took.as_secs())).collect();
 
@@ -121,7 +130,11 @@ mod tests {
 
     fn schedule() -> Schedule {
         Schedule {
-            rules: Rules { alone: vec!["a::timed".into()], background: vec!["core::".into()], quick: Vec::new() },
+            rules: Rules {
+                alone: vec!["a::timed".into()],
+                background: vec!["core::".into()],
+                quick: Vec::new(),
+            },
             seconds: [("a::long", 60), ("a::short", 3), ("core::long", 20)]
                 .map(|(name, s)| (name.to_owned(), s))
                 .into(),
@@ -130,9 +143,11 @@ mod tests {
 
     #[test]
     fn tests_that_run_alone_come_first_and_then_the_longest() {
-        let planned = schedule().order(tests(&["a::new", "a::short", "core::long", "a::timed", "a::long"]));
+        let planned =
+            schedule().order(tests(&["a::new", "a::short", "core::long", "a::timed", "a::long"]));
 
-        let order: Vec<_> = planned.iter().map(|planned| (planned.test.name.as_str(), planned.lane)).collect();
+        let order: Vec<_> =
+            planned.iter().map(|planned| (planned.test.name.as_str(), planned.lane)).collect();
         let expected = [
             ("a::timed", Lane::Alone),
             ("a::long", Lane::Shared),
@@ -147,7 +162,9 @@ mod tests {
     fn a_rule_for_a_renamed_test_is_refused() {
         assert!(schedule().check_names(&tests(&["a::timed", "core::long"])).is_ok());
 
-        let error = schedule().check_names(&tests(&["a::renamed", "core::long"])).expect_err("a::timed is gone");
+        let error = schedule()
+            .check_names(&tests(&["a::renamed", "core::long"]))
+            .expect_err("a::timed is gone");
         assert!(error.to_string().contains("`a::timed`"), "{error}");
     }
 }

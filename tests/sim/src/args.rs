@@ -26,7 +26,8 @@ use crate::{
 const SEEDS: u64 = 200;
 
 /// Mutants that are caught only after hundreds of seeds.
-const RARE: &[Mutant] = &[Mutant::VersionCommittedAtQuorum, Mutant::MissingReplicaUncounted, Mutant::SessionReopened];
+const RARE: &[Mutant] =
+    &[Mutant::VersionCommittedAtQuorum, Mutant::MissingReplicaUncounted, Mutant::SessionReopened];
 
 /// Run the real code of V-Stack under simulated faults.
 #[derive(Clone, Debug, Parser)]
@@ -183,7 +184,10 @@ fn many(args: &Args) -> bool {
         true
     });
     let (count, seconds) = (done.load(Relaxed), began.elapsed().as_secs_f64());
-    say(&format!("{count} seeds in {seconds:.1} s, {:.0} a minute", count as f64 / seconds.max(0.001) * 60.0));
+    say(&format!(
+        "{count} seeds in {seconds:.1} s, {:.0} a minute",
+        count as f64 / seconds.max(0.001) * 60.0
+    ));
     say(&format!("{:?}", *lock(&counts)));
     failed.load(Relaxed)
 }
@@ -193,7 +197,12 @@ fn report(case: &Case, keep: Keep, outcome: Outcome, is_to_shrink: bool) {
     let (keep, outcome) = if is_to_shrink { shrink(case, keep, outcome) } else { (keep, outcome) };
     say(&format!("seed {} fails:", case.seed));
     for violation in outcome.violations.iter().take(5) {
-        say(&format!("  {} at {:.3} s: {}", violation.id, violation.at.as_secs_f64(), violation.what));
+        say(&format!(
+            "  {} at {:.3} s: {}",
+            violation.id,
+            violation.at.as_secs_f64(),
+            violation.what
+        ));
     }
     let list = |kept: &[usize]| kept.iter().map(usize::to_string).collect::<Vec<_>>().join(",");
     let mut command = case.command();

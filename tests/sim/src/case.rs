@@ -137,7 +137,10 @@ impl Fault {
             | Self::LoseDisk { node }
             | Self::LoseMachine { node }
             | Self::ClockJump { node, .. } => Some(node),
-            Self::Partition { .. } | Self::NetConditions { .. } | Self::LogStall { .. } | Self::LeaderFalls => None,
+            Self::Partition { .. }
+            | Self::NetConditions { .. }
+            | Self::LogStall { .. }
+            | Self::LeaderFalls => None,
         }
     }
 

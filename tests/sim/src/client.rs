@@ -67,7 +67,8 @@ impl World {
         for (number, (at, act)) in self.case().acts.clone().into_iter().enumerate() {
             let world = Arc::clone(self);
             self.kernel.after(at, move || {
-                let client = Client { world: Arc::clone(&world), end: Endpoint::Client(number), number };
+                let client =
+                    Client { world: Arc::clone(&world), end: Endpoint::Client(number), number };
                 world.trace.say(|| format!("c{number} {act:?}"));
                 world.kernel.spawn(WORLD, async move { client.act(act).await });
             });
@@ -171,7 +172,9 @@ impl Client {
         };
         match self.order(command).await {
             Outcome::Done(_) => self.world.oracle.answered(video, order, true),
-            Outcome::Refused(_) | Outcome::Unsent => self.world.oracle.answered(video, order, false),
+            Outcome::Refused(_) | Outcome::Unsent => {
+                self.world.oracle.answered(video, order, false)
+            }
             Outcome::Unknown => {}
         }
     }
@@ -184,9 +187,14 @@ impl Client {
             // the sum tells which of these numbers were added
             let count = count + nth;
             con3::ordered(&self.world, video, count);
-            match session.order(Command::ViewsAdd { counts: BTreeMap::from([(video, count)]) }).await {
+            match session
+                .order(Command::ViewsAdd { counts: BTreeMap::from([(video, count)]) })
+                .await
+            {
                 Outcome::Done(_) => con3::settled(&self.world, video, count, true),
-                Outcome::Refused(_) | Outcome::Unsent => con3::settled(&self.world, video, count, false),
+                Outcome::Refused(_) | Outcome::Unsent => {
+                    con3::settled(&self.world, video, count, false)
+                }
                 Outcome::Unknown => break,
             }
         }
@@ -201,11 +209,14 @@ impl Client {
             let nodes = state.view().all_nodes().unwrap_or_default();
             nodes
                 .iter()
-                .filter(|record| !record.removed && record.desired_state == DesiredState::In && record.id != node)
+                .filter(|record| {
+                    !record.removed && record.desired_state == DesiredState::In && record.id != node
+                })
                 .count()
         };
         if set_desired_state == DesiredState::In || staying > 0 {
-            self.order(Command::NodeSetDesiredState { node, desired_state: set_desired_state }).await;
+            self.order(Command::NodeSetDesiredState { node, desired_state: set_desired_state })
+                .await;
         }
     }
 
@@ -214,12 +225,17 @@ impl Client {
         let mut rng = Stream::of(self.world.seed(), &format!("upload {}", self.number));
         let upload = UploadId::from_random(rng.bytes());
         let machine = self.choose(node);
-        let Some(holder) = self.world.machine(machine).and_then(|machine| machine.id()) else { return };
+        let Some(holder) = self.world.machine(machine).and_then(|machine| machine.id()) else {
+            return;
+        };
         let bytes = file.original();
         let keep_original = !rng.permille(DROPPED_PERMILLE);
         let offered_sha256 = rng.permille(OFFERED_PERMILLE).then(|| Hash::of(&bytes));
-        let given_up =
-            if rng.permille(ABORTED_PERMILLE) { rng.pick(&[Step::Begun, Step::Sent, Step::Finished]) } else { None };
+        let given_up = if rng.permille(ABORTED_PERMILLE) {
+            rng.pick(&[Step::Begun, Step::Sent, Step::Finished])
+        } else {
+            None
+        };
         let begin = UploadBegin {
             upload,
             video: VideoId::from_random(rng.bytes()),
@@ -258,7 +274,8 @@ impl Client {
                 break;
             }
             if sent
-                && let Some(Reply::Ordered(Ok(response))) = self.ask(machine, Request::Finish { upload }).await
+                && let Some(Reply::Ordered(Ok(response))) =
+                    self.ask(machine, Request::Finish { upload }).await
                 && !matches!(response, Response::Rejected(_))
             {
                 break;
@@ -282,7 +299,9 @@ impl Client {
         for attempt in 0..ATTEMPTS_MAX * 4 {
             self.world.kernel.sleep(PAUSE).await;
             let machine = self.choose((self.number + attempt) as u64);
-            let Some(Reply::Upload(Ok(Some(record)))) = self.ask(machine, Request::Upload { upload }).await else {
+            let Some(Reply::Upload(Ok(Some(record)))) =
+                self.ask(machine, Request::Upload { upload }).await
+            else {
                 continue;
             };
             let end = match &record.phase {
@@ -295,7 +314,9 @@ impl Client {
             };
             match end {
                 UploadEnd::Ready => oracle.promised(record.video, of, keeps_original, Level::Ready),
-                UploadEnd::Duplicate { .. } => oracle.promised(record.video, of, keeps_original, Level::Stored),
+                UploadEnd::Duplicate { .. } => {
+                    oracle.promised(record.video, of, keeps_original, Level::Stored)
+                }
                 _ => {}
             }
             oracle.uploaded(of.0, of.1);

@@ -30,7 +30,8 @@ enum CaseKind {
 }
 
 /// How many cases in a thousand have each of the other kinds.
-const CASE_KINDS: &[(CaseKind, u64)] = &[(CaseKind::Playback, 50), (CaseKind::Parted, 30), (CaseKind::Shrinking, 40)];
+const CASE_KINDS: &[(CaseKind, u64)] =
+    &[(CaseKind::Playback, 50), (CaseKind::Parted, 30), (CaseKind::Shrinking, 40)];
 
 impl CaseKind {
     fn drawn(rng: &mut Stream) -> Self {
@@ -49,10 +50,12 @@ impl Case {
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
-        let (mut fault_rng, mut action_rng) = (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
+        let (mut fault_rng, mut action_rng) =
+            (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
         let kind = CaseKind::drawn(&mut Stream::of(seed, "genre"));
         if kind != CaseKind::Usual {
-            shape.net_conditions = NetConditions { lost_permille: 0, late_permille: 0, ..shape.net_conditions };
+            shape.net_conditions =
+                NetConditions { lost_permille: 0, late_permille: 0, ..shape.net_conditions };
             shape.machines = match kind {
                 CaseKind::Shrinking => 2 + shape.machines % 2,
                 _ => shape.machines.max(3),
@@ -62,12 +65,20 @@ impl Case {
             CaseKind::Usual => (faults(&mut fault_rng, &shape), acts(&mut action_rng, &shape)),
             CaseKind::Playback => {
                 let count = fault_rng.between(1, 3);
-                (timed_faults(&mut fault_rng, AWAY, count, &shape), playback(&mut action_rng, &shape))
+                (
+                    timed_faults(&mut fault_rng, AWAY, count, &shape),
+                    playback(&mut action_rng, &shape),
+                )
             }
-            CaseKind::Parted => (timed_faults(&mut fault_rng, PARTED, 1, &shape), playback(&mut action_rng, &shape)),
+            CaseKind::Parted => {
+                (timed_faults(&mut fault_rng, PARTED, 1, &shape), playback(&mut action_rng, &shape))
+            }
             CaseKind::Shrinking => {
                 let count = fault_rng.between(5, 15);
-                (timed_faults(&mut fault_rng, ROT, count, &shape), shrinking(&mut action_rng, &shape))
+                (
+                    timed_faults(&mut fault_rng, ROT, count, &shape),
+                    shrinking(&mut action_rng, &shape),
+                )
             }
         };
         Self { seed, shape, faults, acts, mutant: None }
@@ -83,7 +94,10 @@ impl Shape {
         let seconds = |rng: &mut Stream, min: u64, max: u64| rng.between(min, max) * 1_000;
         let settings = vec![
             (SettingName::RepairGrace, seconds(rng, 5, 60)),
-            (SettingName::DropDelay, if rng.permille(500) { seconds(rng, 1, 3) } else { seconds(rng, 4, 30) }),
+            (
+                SettingName::DropDelay,
+                if rng.permille(500) { seconds(rng, 1, 3) } else { seconds(rng, 4, 30) },
+            ),
             (SettingName::UploadLease, seconds(rng, 2, 10)),
             // longer than any message delay
             (SettingName::ClientExpiry, seconds(rng, 95, 200)),
@@ -110,12 +124,20 @@ impl Shape {
             zones: usize::try_from(rng.between(1, 3)).unwrap_or(1),
             drives: if rng.permille(250) { 2 } else { 1 },
             disk_bytes: if small_disks { rng.between(MIB, 4 * MIB) } else { 64 * MIB },
-            superblock_bytes: if rng.permille(500) { 96 * KIB } else { rng.between(2, 16) * 64 * KIB },
+            superblock_bytes: if rng.permille(500) {
+                96 * KIB
+            } else {
+                rng.between(2, 16) * 64 * KIB
+            },
             reserve_bytes: 64 * KIB,
             compact_bytes_per_s: rng.pick(COMPACT_BYTES_PER_S).copied().unwrap_or(KIB),
             net_conditions,
             apply_pace: Duration::from_millis(rng.between(1, if is_lagging { 1_500 } else { 50 })),
-            step_records: if rng.permille(500) { 200 } else { u32::try_from(rng.between(1, 20)).unwrap_or(1) },
+            step_records: if rng.permille(500) {
+                200
+            } else {
+                u32::try_from(rng.between(1, 20)).unwrap_or(1)
+            },
             settings,
             length,
         }
@@ -231,14 +253,24 @@ const THEMES: &[&[Draw<Act>]] = &[
 ];
 
 /// Some of the kinds, with as many events as the case has, in order of time.
-fn mixed<T: Copy>(rng: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
+fn mixed<T: Copy>(
+    rng: &mut Stream,
+    kinds: &[Draw<T>],
+    count: u64,
+    shape: &Shape,
+) -> Vec<(Duration, T)> {
     let share = rng.between(100, 900);
     let mut chosen: Vec<_> = kinds.iter().copied().filter(|_| rng.permille(share)).collect();
     chosen.extend(kinds.get(rng.below(kinds.len())));
     drawn(rng, &chosen, count, shape)
 }
 
-fn drawn<T: Copy>(rng: &mut Stream, kinds: &[Draw<T>], count: u64, shape: &Shape) -> Vec<(Duration, T)> {
+fn drawn<T: Copy>(
+    rng: &mut Stream,
+    kinds: &[Draw<T>],
+    count: u64,
+    shape: &Shape,
+) -> Vec<(Duration, T)> {
     let mut drawn: Vec<_> = (0..count)
         .map(|_| {
             let kind = kinds[rng.below(kinds.len())];
@@ -264,7 +296,12 @@ fn faults(rng: &mut Stream, shape: &Shape) -> Vec<Trigger> {
 }
 
 /// Faults at fixed times.
-fn timed_faults(rng: &mut Stream, kinds: &[Draw<Fault>], count: u64, shape: &Shape) -> Vec<Trigger> {
+fn timed_faults(
+    rng: &mut Stream,
+    kinds: &[Draw<Fault>],
+    count: u64,
+    shape: &Shape,
+) -> Vec<Trigger> {
     let timed = drawn(rng, kinds, count, shape).into_iter();
     timed.map(|(at, fault)| Trigger { at, on: None, fault }).collect()
 }

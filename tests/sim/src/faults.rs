@@ -38,7 +38,8 @@ impl World {
         for (nth, Trigger { at, on, fault }) in self.case().faults.clone().into_iter().enumerate() {
             let world = Arc::clone(self);
             self.kernel.after(at, move || match on {
-                None => world.inject_fault(fault, &mut Stream::of(world.seed(), &format!("fault {nth}"))),
+                None => world
+                    .inject_fault(fault, &mut Stream::of(world.seed(), &format!("fault {nth}"))),
                 Some(moment) => world.wait_for(moment, nth, fault),
             });
         }
@@ -48,10 +49,15 @@ impl World {
     pub(crate) fn on_moment(self: &Arc<Self>, moment: Moment, machine: Option<usize>) {
         let Some((nth, fault)) = self.waits_for(moment) else { return };
         let mut rng = Stream::of(self.seed(), &format!("fault {nth}"));
-        let own = self.active_machines().iter().position(|active_machines| Some(active_machines.at) == machine);
+        let own = self
+            .active_machines()
+            .iter()
+            .position(|active_machines| Some(active_machines.at) == machine);
         let own = own.filter(|_| rng.permille(700));
         let aimed = own.map_or(fault, |number| fault.aimed_at(number as u64));
-        self.later(rng.duration(Duration::ZERO, SOON_MAX), move |world| world.inject_fault(aimed, &mut rng));
+        self.later(rng.duration(Duration::ZERO, SOON_MAX), move |world| {
+            world.inject_fault(aimed, &mut rng)
+        });
     }
 
     /// The machine that a number selects.
@@ -77,7 +83,9 @@ impl World {
             Fault::Crash { node, down } => self.crash_machine(node, down, false, rng),
             Fault::PowerCut { node, down } => self.crash_machine(node, down, true, rng),
             Fault::Freeze { node, frozen } => {
-                let Some(node) = self.victim(node).and_then(|machine| machine.node()) else { return };
+                let Some(node) = self.victim(node).and_then(|machine| machine.node()) else {
+                    return;
+                };
                 self.kernel.freeze(node.process());
                 self.later(frozen, move |world| world.kernel.thaw(node.process()));
             }
@@ -106,7 +114,12 @@ impl World {
             }
             Fault::NetConditions { lost_permille, doubled_permille, late_permille, lasts } => {
                 let usual = self.shape().net_conditions;
-                self.net.set_conditions(NetConditions { lost_permille, doubled_permille, late_permille, ..usual });
+                self.net.set_conditions(NetConditions {
+                    lost_permille,
+                    doubled_permille,
+                    late_permille,
+                    ..usual
+                });
                 self.later(lasts, move |world| world.net.set_conditions(usual));
             }
             Fault::LogStall { lasts } => self.log.stall_until(self.kernel.now() + lasts),
@@ -153,7 +166,11 @@ impl World {
             Fault::WriteFails { after, .. } => {
                 let is_punch = rng.permille(400);
                 disk.with_faults(|faults| {
-                    let fails = if is_punch { &mut faults.punch_fails_after } else { &mut faults.write_fails_after };
+                    let fails = if is_punch {
+                        &mut faults.punch_fails_after
+                    } else {
+                        &mut faults.write_fails_after
+                    };
                     *fails = u32::try_from(after).ok();
                 });
             }
@@ -171,8 +188,12 @@ impl World {
                 match rng.below(3) {
                     0 => disk.fill_up_to(0),
                     // during a write, for a moment or until the end
-                    1 => disk.with_faults(|faults| faults.enospc_after = Some(rng.below(FULL_WITHIN_BYTES))),
-                    _ => disk.with_faults(|faults| faults.enospc_for_good_after = Some(rng.below(FULL_WITHIN_BYTES))),
+                    1 => disk.with_faults(|faults| {
+                        faults.enospc_after = Some(rng.below(FULL_WITHIN_BYTES))
+                    }),
+                    _ => disk.with_faults(|faults| {
+                        faults.enospc_for_good_after = Some(rng.below(FULL_WITHIN_BYTES))
+                    }),
                 }
                 self.later(lasts, move |_| {
                     disk.fill_up_to(u64::MAX);
@@ -184,7 +205,11 @@ impl World {
                 // its writer has stopped, and starts again after a restart
                 self.later(lasts, move |world| {
                     disk.set_read_only(false);
-                    if machine.node().and_then(|node| node.store().cloned()).is_some_and(|store| store.is_read_only()) {
+                    if machine
+                        .node()
+                        .and_then(|node| node.store().cloned())
+                        .is_some_and(|store| store.is_read_only())
+                    {
                         world.trace.say(|| format!("m{}/d{at} is writable again", machine.at));
                         world.restart(&machine);
                     }
@@ -196,31 +221,50 @@ impl World {
 
     /// Crashes a process or cuts its power, mostly during a write.
     fn crash_machine(self: &Arc<Self>, node: u64, down: Duration, power: bool, rng: &mut Stream) {
-        let until = if rng.permille(TORN_PERMILLE) { self.kernel.now() + TORN_WAIT } else { Duration::ZERO };
+        let until = if rng.permille(TORN_PERMILLE) {
+            self.kernel.now() + TORN_WAIT
+        } else {
+            Duration::ZERO
+        };
         let rng = Stream::of(rng.roll(), "crash");
         self.crash_once_torn(node, until, down, power, rng);
     }
 
-    fn crash_once_torn(self: &Arc<Self>, node: u64, until: Duration, down: Duration, power: bool, mut rng: Stream) {
-        let writing: Vec<_> = self.machines().into_iter().filter(|machine| machine.writes()).collect();
+    fn crash_once_torn(
+        self: &Arc<Self>,
+        node: u64,
+        until: Duration,
+        down: Duration,
+        power: bool,
+        mut rng: Stream,
+    ) {
+        let writing: Vec<_> =
+            self.machines().into_iter().filter(|machine| machine.writes()).collect();
         let at = usize::try_from(node % writing.len().max(1) as u64).unwrap_or(0);
         let machine = match writing.get(at).filter(|_| self.kernel.now() <= until) {
             Some(machine) => Some(Arc::clone(machine)),
             None if self.kernel.now() < until => {
-                let again = move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, rng);
+                let again =
+                    move |world: &Arc<Self>| world.crash_once_torn(node, until, down, power, rng);
                 return self.later(TORN_POLL, again);
             }
             None => self.victim(node),
         };
         let Some(machine) = machine else { return };
-        self.oracle.record_fault(if power { Fault::PowerCut { node, down } } else { Fault::Crash { node, down } });
-        self.trace.say(|| format!("m{} {}", machine.at, if power { "loses power" } else { "crashes" }));
+        self.oracle.record_fault(if power {
+            Fault::PowerCut { node, down }
+        } else {
+            Fault::Crash { node, down }
+        });
+        self.trace
+            .say(|| format!("m{} {}", machine.at, if power { "loses power" } else { "crashes" }));
         self.crash(&machine, power, &mut rng);
         self.later(down, move |world| world.start_node(machine.at));
     }
 
     pub(crate) fn restart(self: &Arc<Self>, machine: &Arc<Machine>) {
-        let mut rng = Stream::of(self.seed(), &format!("restart {} {:?}", machine.at, self.kernel.now()));
+        let mut rng =
+            Stream::of(self.seed(), &format!("restart {} {:?}", machine.at, self.kernel.now()));
         self.crash(machine, false, &mut rng);
         machine.set_power(true);
         self.start_node(machine.at);
@@ -232,13 +276,16 @@ impl World {
         if let Some(store) = node.as_ref().and_then(|node| node.store()) {
             for dir in &store.dirs {
                 let drives = machine.drives();
-                let Some(drive) = drives.iter().find(|drive| drive.dir == Some(dir.id)) else { continue };
+                let Some(drive) = drives.iter().find(|drive| drive.dir == Some(dir.id)) else {
+                    continue;
+                };
                 let disk = drive.disk.clone();
                 drop(drives);
                 let calls = TORN_CALLS[rng.below(TORN_CALLS.len())];
                 if dir.write_partly(&disk, rng.below(calls)) {
                     self.oracle.count(|counts| counts.torn += 1);
-                    self.trace.say(|| format!("m{} crashes during a write to {}", machine.at, dir.id));
+                    self.trace
+                        .say(|| format!("m{} crashes during a write to {}", machine.at, dir.id));
                 }
             }
         }
@@ -265,7 +312,8 @@ impl World {
 
     /// Whether a hardware fault may take these replicas now. If so, it is recorded.
     fn takes(&self, machine: &Machine, keys: &[ChunkKey]) -> bool {
-        let has_rested = self.oracle.last_damage().is_none_or(|at| self.kernel.now() >= at + LOSS_INTERVAL_MIN);
+        let has_rested =
+            self.oracle.last_damage().is_none_or(|at| self.kernel.now() >= at + LOSS_INTERVAL_MIN);
         let (true, Some(node)) = (has_rested, machine.id()) else { return false };
         let degraded = fault_limits::tolerated_loss(self, node, keys);
         degraded.map(|degraded| self.oracle.record_degraded(node, degraded)).is_some()
@@ -278,10 +326,14 @@ impl World {
         let at = rng.below(drives.len());
         let Some(reader) = &drives[at].reader else { return };
         let keys = reader.list(&(0..=u64::MAX), None, usize::MAX);
-        let Some(key) = keys.get(usize::try_from(copy % keys.len().max(1) as u64).unwrap_or(0)).copied() else {
+        let Some(key) =
+            keys.get(usize::try_from(copy % keys.len().max(1) as u64).unwrap_or(0)).copied()
+        else {
             return;
         };
-        let Some(location) = reader.locate(&key).filter(|_| drives[at].rot(&key).is_none()) else { return };
+        let Some(location) = reader.locate(&key).filter(|_| drives[at].rot(&key).is_none()) else {
+            return;
+        };
         let disk = drives[at].disk.clone();
         drop(drives);
         if !self.takes(&machine, &[key]) {
@@ -291,13 +343,16 @@ impl World {
         let payload = usize::try_from(location.offset).unwrap_or(0) + HEADER_BYTES;
         let byte = payload + rng.below(location.payload_bytes.max(1) as usize);
         let bit = u8::try_from(rng.below(8)).unwrap_or(0);
-        let kind = [RotKind::Flipped, RotKind::FlippedBelowCache, RotKind::Unreadable][rng.below(3)];
+        let kind =
+            [RotKind::Flipped, RotKind::FlippedBelowCache, RotKind::Unreadable][rng.below(3)];
         match kind {
             RotKind::Flipped => disk.flip_bit(&name, byte, bit),
             RotKind::FlippedBelowCache => disk.flip_on_platter(&name, byte, bit),
             RotKind::Unreadable => disk.set_unreadable(&name, byte..byte + 1),
         }
-        self.trace.say(|| format!("m{}/d{at} {kind:?}: {} of {}", machine.at, key.hash.short(), key.asset));
+        self.trace.say(|| {
+            format!("m{}/d{at} {kind:?}: {} of {}", machine.at, key.hash.short(), key.asset)
+        });
         machine.drives()[at].rots(&location, Rot { key, at: self.kernel.now(), kind });
     }
 
@@ -314,7 +369,9 @@ impl World {
         self.took(&machine, &keys);
         let drive = self.new_drive();
         machine.drives()[at] = drive;
-        self.later(Duration::from_secs(rng.between(1, 20)), move |world| world.start_node(machine.at));
+        self.later(Duration::from_secs(rng.between(1, 20)), move |world| {
+            world.start_node(machine.at)
+        });
     }
 
     /// A machine is lost. A new one may replace it later as a new node.
@@ -324,9 +381,15 @@ impl World {
         let id = machine.id();
         let voters = self.log.voters();
         let is_voter = id.is_some_and(|id| voters.contains(&id));
-        let left = voters.iter().filter(|voter| Some(**voter) != id && self.machine_of(**voter).is_some()).count();
+        let left = voters
+            .iter()
+            .filter(|voter| Some(**voter) != id && self.machine_of(**voter).is_some())
+            .count();
         let survives = !is_voter || left > voters.len() / 2;
-        if !survives || fault_limits::holds_only_spool(self, &machine) || !self.takes(&machine, &keys) {
+        if !survives
+            || fault_limits::holds_only_spool(self, &machine)
+            || !self.takes(&machine, &keys)
+        {
             return self.trace.say(|| "machine loss skipped: exceeds fault limits".to_owned());
         }
         self.trace.say(|| format!("m{} is lost with {} replicas", machine.at, keys.len()));
@@ -340,7 +403,9 @@ impl World {
             (kept.key, kept.id) = (key, None);
             kept.spool.clear();
         }
-        self.later(Duration::from_secs(rng.between(5, 60)), move |world| world.start_node(machine.at));
+        self.later(Duration::from_secs(rng.between(5, 60)), move |world| {
+            world.start_node(machine.at)
+        });
     }
 
     fn took(&self, machine: &Machine, keys: &[ChunkKey]) {
@@ -394,10 +459,14 @@ impl World {
         for machine in self.active_machines() {
             // also machines that were added since, because recovery needs disk space
             machine.drives().iter().for_each(|drive| drive.disk.set_total_bytes(ROOM_BYTES));
-            let is_read_only =
-                machine.node().is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
+            let is_read_only = machine
+                .node()
+                .is_some_and(|node| node.store().is_some_and(|store| store.is_read_only()));
             let is_blind = machine.drives().iter().any(|drive| !drive.hidden.is_empty());
-            if is_read_only || is_blind || machine.drives().iter().any(|drive| self.is_faulty(drive)) {
+            if is_read_only
+                || is_blind
+                || machine.drives().iter().any(|drive| self.is_faulty(drive))
+            {
                 self.repair(&machine);
             }
         }
@@ -430,7 +499,10 @@ impl World {
         self.crash(machine, false, &mut rng);
         for drive in machine.drives().iter_mut() {
             let Some(dir) = drive.dir else { continue };
-            let config = EngineConfig { failed_fsync: self.is_faulty(drive), ..EngineConfig::new(dir, rng.bytes()) };
+            let config = EngineConfig {
+                failed_fsync: self.is_faulty(drive),
+                ..EngineConfig::new(dir, rng.bytes())
+            };
             let repaired = fix(drive.disk.clone(), &config);
             self.trace.say(|| format!("m{} {dir} is repaired: {}", machine.at, repaired.is_ok()));
             drive.repaired = repaired.is_ok();
@@ -452,8 +524,13 @@ fn listed(machine: &Machine, at: Option<usize>) -> Vec<ChunkKey> {
     let drives = machine.drives();
     let of = drives.iter().enumerate().filter(|(drive, _)| at.is_none_or(|at| at == *drive));
     let listed = |drive: &Drive| {
-        let listed = drive.reader.as_ref().map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
-        listed.unwrap_or_default().into_iter().chain(drive.hidden.keys().copied()).collect::<Vec<_>>()
+        let listed =
+            drive.reader.as_ref().map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
+        listed
+            .unwrap_or_default()
+            .into_iter()
+            .chain(drive.hidden.keys().copied())
+            .collect::<Vec<_>>()
     };
     of.flat_map(|(_, drive)| listed(drive)).collect()
 }

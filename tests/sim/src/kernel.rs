@@ -160,7 +160,11 @@ impl Kernel {
         }
         state.numbers += 1;
         let id = state.numbers;
-        let waker = Arc::new(TaskWaker { id, queued: AtomicBool::new(true), ready: Arc::clone(&self.0.ready) });
+        let waker = Arc::new(TaskWaker {
+            id,
+            queued: AtomicBool::new(true),
+            ready: Arc::clone(&self.0.ready),
+        });
         state.tasks.insert(id, Task { process, job: Some(Box::pin(job)), waker });
         lock(&self.0.ready).push_back(id);
     }
@@ -198,7 +202,12 @@ impl Kernel {
     pub fn kill(&self, process: ProcessId) {
         let mut state = self.state();
         state.processes.remove(&process);
-        let ids: Vec<_> = state.tasks.iter().filter(|(_, task)| task.process == process).map(|(id, _)| *id).collect();
+        let ids: Vec<_> = state
+            .tasks
+            .iter()
+            .filter(|(_, task)| task.process == process)
+            .map(|(id, _)| *id)
+            .collect();
         let tasks: Vec<_> = ids.iter().filter_map(|id| state.tasks.remove(id)).collect();
         drop(state);
         // dropping them may call back

@@ -76,7 +76,12 @@ impl std::fmt::Debug for Log {
 
 impl Log {
     /// A log that starts with these entries.
-    pub(crate) fn new(truth: Replica, entries: Vec<Arc<CommandEntry>>, changes: Vec<Arc<Change>>, rng: Stream) -> Self {
+    pub(crate) fn new(
+        truth: Replica,
+        entries: Vec<Arc<CommandEntry>>,
+        changes: Vec<Arc<Change>>,
+        rng: Stream,
+    ) -> Self {
         Self(Mutex::new(State {
             entries,
             changes,
@@ -149,9 +154,12 @@ impl Log {
 impl World {
     /// Whether a node runs and is connected to a majority of the running voters.
     fn has_majority(&self, node: NodeId, voters: &BTreeSet<NodeId>) -> bool {
-        let Some(machine) = self.machine_of(node).filter(|at| self.runs(*at, node)) else { return false };
+        let Some(machine) = self.machine_of(node).filter(|at| self.runs(*at, node)) else {
+            return false;
+        };
         let hears = |voter: &&NodeId| {
-            self.machine_of(**voter).is_some_and(|at| self.runs(at, **voter) && self.are_connected(machine, at))
+            self.machine_of(**voter)
+                .is_some_and(|at| self.runs(at, **voter) && self.are_connected(machine, at))
         };
         voters.iter().filter(hears).count() > voters.len() / 2
     }
@@ -229,7 +237,9 @@ impl World {
             drop(state);
             let Some(pending) = pending else { return };
             let response = self.commit(pending.entry);
-            if let Some(node) = self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node()) {
+            if let Some(node) =
+                self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node())
+            {
                 node.catch_up(self.log.committed());
             }
             // the proposer may be gone
@@ -246,7 +256,9 @@ impl World {
         state.changes.push(Arc::new(change));
         let index = state.truth.applied();
         drop(state);
-        self.trace.say(|| format!("log {} {} -> {}", index, summary(&entry), response_summary(&response)));
+        self.trace.say(|| {
+            format!("log {} {} -> {}", index, summary(&entry), response_summary(&response))
+        });
         if response.clone().into_result().is_ok()
             && let Some(moment) = moment(&entry.command)
         {
@@ -275,7 +287,9 @@ impl World {
 
     /// The leader tells the others about new commits at once.
     fn announce_commit(self: &Arc<Self>, leader: NodeId) {
-        if let Some(node) = self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node()) {
+        if let Some(node) =
+            self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node())
+        {
             node.heartbeat_now();
         }
     }
@@ -295,7 +309,9 @@ impl World {
         let voters = self.log.voters();
         let leader = self.log.state().leader;
         let known_leader = leader.filter(|leader| {
-            voters.contains(&leader.0) && self.is_as_elected(*leader) && self.has_majority(leader.0, &voters)
+            voters.contains(&leader.0)
+                && self.is_as_elected(*leader)
+                && self.has_majority(leader.0, &voters)
         });
         let mut state = self.log.state();
         let is_forced = state.leaderless == Some((Duration::ZERO, Duration::ZERO));
@@ -309,14 +325,21 @@ impl World {
         if now.saturating_sub(since) < election_timeout {
             return;
         }
-        let able: Vec<_> = voters.iter().copied().filter(|voter| self.has_majority(*voter, &voters)).collect();
+        let able: Vec<_> =
+            voters.iter().copied().filter(|voter| self.has_majority(*voter, &voters)).collect();
         let mut state = self.log.state();
-        let others: Vec<_> =
-            able.iter().copied().filter(|voter| leader.is_none_or(|(leader, _)| leader != *voter)).collect();
+        let others: Vec<_> = able
+            .iter()
+            .copied()
+            .filter(|voter| leader.is_none_or(|(leader, _)| leader != *voter))
+            .collect();
         let candidates = if others.is_empty() { able } else { others };
         let Some(elected) = state.rng.pick(&candidates).copied() else { return };
         drop(state);
-        let Some(process) = self.machine_of(elected).and_then(|at| self.process_of(at, elected)) else { return };
+        let Some(process) = self.machine_of(elected).and_then(|at| self.process_of(at, elected))
+        else {
+            return;
+        };
         let mut state = self.log.state();
         state.leaderless = None;
         state.term += 1;
@@ -332,7 +355,9 @@ impl World {
             }
             let _ = sender.send(Err(NotProposed::Unknown));
         }
-        if let Some(node) = self.machine_of(elected).and_then(|at| self.machine(at)).and_then(|at| at.node()) {
+        if let Some(node) =
+            self.machine_of(elected).and_then(|at| self.machine(at)).and_then(|at| at.node())
+        {
             node.elected(LeaderTerm::new(term, elected));
         }
     }

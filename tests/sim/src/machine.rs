@@ -53,7 +53,9 @@ impl Drive {
     /// Whether everything on it is readable without delay.
     pub(crate) fn is_sound(&self) -> bool {
         let mut reads = true;
-        self.disk.with_faults(|faults| reads = faults.read_errno.is_none() && faults.read_fails_after.is_none());
+        self.disk.with_faults(|faults| {
+            reads = faults.read_errno.is_none() && faults.read_fails_after.is_none()
+        });
         reads && self.slow.is_zero() && self.hidden.is_empty()
     }
 
@@ -181,8 +183,15 @@ struct Power {
 }
 
 impl Machine {
-    pub(crate) fn new(at: usize, zone: String, key: Uuid, drives: Vec<Drive>, replica: Replica) -> Self {
-        let kept = Kept { key, id: None, flushed: replica.clone(), replica, spool: BTreeMap::new() };
+    pub(crate) fn new(
+        at: usize,
+        zone: String,
+        key: Uuid,
+        drives: Vec<Drive>,
+        replica: Replica,
+    ) -> Self {
+        let kept =
+            Kept { key, id: None, flushed: replica.clone(), replica, spool: BTreeMap::new() };
         Self {
             at,
             zone,
@@ -263,7 +272,9 @@ impl Machine {
     /// Whether one of its disks holds an undamaged replica, but does not serve it now.
     #[must_use]
     pub fn hides(&self, key: &ChunkKey) -> bool {
-        self.drives().iter().any(|drive| drive.hidden.contains_key(key) && drive.rotted_at(key).is_none())
+        self.drives()
+            .iter()
+            .any(|drive| drive.hidden.contains_key(key) && drive.rotted_at(key).is_none())
     }
 
     /// Since when a disk holds a replica without serving it.

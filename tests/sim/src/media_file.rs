@@ -93,7 +93,11 @@ impl MediaFile {
     #[must_use]
     pub fn chunk_bytes_max(self) -> usize {
         let mut rng = self.stream("chunks");
-        if self.is_long() { LONG_CHUNK_BYTES_MAX } else { CHUNK_BYTES_MAX[rng.below(CHUNK_BYTES_MAX.len())] }
+        if self.is_long() {
+            LONG_CHUNK_BYTES_MAX
+        } else {
+            CHUNK_BYTES_MAX[rng.below(CHUNK_BYTES_MAX.len())]
+        }
     }
 
     fn is_long(self) -> bool {
@@ -117,13 +121,18 @@ impl MediaFile {
     }
 
     fn segments(self) -> u64 {
-        if self.is_long() { LONG_SEGMENTS } else { self.stream("segments").between(1, SEGMENTS_MAX) }
+        if self.is_long() {
+            LONG_SEGMENTS
+        } else {
+            self.stream("segments").between(1, SEGMENTS_MAX)
+        }
     }
 
     /// The output of ffprobe.
     #[must_use]
     pub fn probe(self) -> String {
-        let mut streams = vec![r#"{"index":0,"codec_type":"data","codec_name":"bin_data"}"#.to_owned()];
+        let mut streams =
+            vec![r#"{"index":0,"codec_type":"data","codec_name":"bin_data"}"#.to_owned()];
         let cluster = r#""codec_type":"video","codec_name":"h264","width":64,"height":36,"pix_fmt":"yuv420p""#;
         let sound = r#""codec_type":"audio","codec_name":"aac","sample_rate":"48000","channels":2"#;
         for track in self.tracks() {
@@ -135,14 +144,21 @@ impl MediaFile {
             streams.push(format!(r#"{{"index":{},{of}}}"#, streams.len()));
         }
         let seconds = self.segments() * 10;
-        format!(r#"{{"format":{{"format_name":"sim","duration":"{seconds}"}},"streams":[{}]}}"#, streams.join(","))
+        format!(
+            r#"{{"format":{{"format_name":"sim","duration":"{seconds}"}},"streams":[{}]}}"#,
+            streams.join(",")
+        )
     }
 
     #[must_use]
     pub fn tracks(self) -> Vec<&'static str> {
         let mut rng = self.stream("tracks");
-        let has = [true, rng.permille(300) || self.defect() == Defect::HidesStart, rng.permille(100)];
-        let named = TRACKS.into_iter().zip(has).filter(|(_, has)| *has && self.defect() != Defect::Unplayable);
+        let has =
+            [true, rng.permille(300) || self.defect() == Defect::HidesStart, rng.permille(100)];
+        let named = TRACKS
+            .into_iter()
+            .zip(has)
+            .filter(|(_, has)| *has && self.defect() != Defect::Unplayable);
         named.map(|(track, _)| track).collect()
     }
 
@@ -158,9 +174,8 @@ impl MediaFile {
     #[must_use]
     pub fn output(self, plan: &TrackPlan) -> Vec<u8> {
         let is_odd = match (self.defect(), plan.track.kind) {
-            (Defect::StartsInside | Defect::EndsInside, TrackKind::Video) | (Defect::HidesStart, TrackKind::Audio) => {
-                plan.mode == ConversionMode::Copy
-            }
+            (Defect::StartsInside | Defect::EndsInside, TrackKind::Video)
+            | (Defect::HidesStart, TrackKind::Audio) => plan.mode == ConversionMode::Copy,
             _ => false,
         };
         self.made(&plan.track.name, is_odd)

@@ -100,7 +100,8 @@ struct State {
 
 impl State {
     fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
-        self.cut.contains(&(from, to)) || self.parted.iter().any(|sides| side(*sides, from) != side(*sides, to))
+        self.cut.contains(&(from, to))
+            || self.parted.iter().any(|sides| side(*sides, from) != side(*sides, to))
     }
 
     fn is_fair(&self) -> bool {
@@ -191,13 +192,24 @@ impl Net {
             return Vec::new();
         }
         let ends = [from, to];
-        let more_ms: u64 =
-            slow.iter().filter(|(slow, _)| ends.contains(&Endpoint::Machine(*slow))).map(|(_, by_ms)| by_ms).sum();
+        let more_ms: u64 = slow
+            .iter()
+            .filter(|(slow, _)| ends.contains(&Endpoint::Machine(*slow)))
+            .map(|(_, by_ms)| by_ms)
+            .sum();
         let is_doubled = rng.permille(net_conditions.doubled_permille);
         let delay = |rng: &mut Stream| {
             let late = rng.permille(net_conditions.late_permille);
-            let late = if late { rng.duration(Duration::ZERO, net_conditions.late_max) } else { Duration::ZERO };
-            let own = Duration::from_millis(if more_ms == 0 { 0 } else { rng.between(more_ms / 2, more_ms) });
+            let late = if late {
+                rng.duration(Duration::ZERO, net_conditions.late_max)
+            } else {
+                Duration::ZERO
+            };
+            let own = Duration::from_millis(if more_ms == 0 {
+                0
+            } else {
+                rng.between(more_ms / 2, more_ms)
+            });
             rng.duration(net_conditions.delay_min, net_conditions.delay_max) + late + own
         };
         let first = delay(rng);
@@ -256,7 +268,13 @@ impl World {
         });
     }
 
-    fn answer(self: &Arc<Self>, machine: usize, to: Endpoint, answer: Result<Reply, NoAnswer>, sender: ReplySender) {
+    fn answer(
+        self: &Arc<Self>,
+        machine: usize,
+        to: Endpoint,
+        answer: Result<Reply, NoAnswer>,
+        sender: ReplySender,
+    ) {
         let from = Endpoint::Machine(machine);
         let Some(delay) = self.net.copies(from, to).into_iter().min() else { return };
         let world = Arc::clone(self);

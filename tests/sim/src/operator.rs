@@ -29,7 +29,8 @@ const SETTINGS: &[(SettingName, u64, u64)] = &[
     (SettingName::UploadLease, 2_000, 10_000),
 ];
 
-const ACTIONS: [JobAction; 4] = [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
+const ACTIONS: [JobAction; 4] =
+    [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
 
 impl Client {
     pub(crate) async fn set(&self, setting: u64, value: u64) {
@@ -40,7 +41,8 @@ impl Client {
 
     /// Controls a job, preferably a running one.
     pub(crate) async fn control_job(&self, number: u64, action: u64) {
-        let (open, over): (Vec<_>, Vec<_>) = self.world.jobs().into_iter().partition(|job| !job.state.is_over());
+        let (open, over): (Vec<_>, Vec<_>) =
+            self.world.jobs().into_iter().partition(|job| !job.state.is_over());
         let action = ACTIONS[usize::try_from(action % ACTIONS.len() as u64).unwrap_or(0)];
         let jobs = if action == JobAction::Retry { over } else { open };
         let at = usize::try_from(number % jobs.len().max(1) as u64).unwrap_or(0);

@@ -126,9 +126,16 @@ impl Oracle {
     }
 
     /// A client was told that its video is stored or ready.
-    pub(crate) fn promised(&self, video: VideoId, upload: (MediaFile, OrderId), keeps_original: bool, level: Level) {
+    pub(crate) fn promised(
+        &self,
+        video: VideoId,
+        upload: (MediaFile, OrderId),
+        keeps_original: bool,
+        level: Level,
+    ) {
         let mut records = self.records();
-        let is_new = records.promises.promise(video, upload, keeps_original, level, self.kernel.now());
+        let is_new =
+            records.promises.promise(video, upload, keeps_original, level, self.kernel.now());
         records.counts.uploads_promised += u64::from(is_new);
     }
 

@@ -21,7 +21,8 @@ use vs_core::{
 };
 use vsplay_core::{
     event::{
-        BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, LogMessage, MediaSource as Playing,
+        BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, LogMessage,
+        MediaSource as Playing,
     },
     placement::Placement,
     player::Player,
@@ -77,7 +78,10 @@ impl Client {
     pub(crate) async fn play(&self, video: VideoId, machine: usize, must: bool) -> bool {
         let Some(promise) = self.world.oracle.promise(video) else { return false };
         let start_state = PlaybackStart::new(&self.world, video);
-        let Some(Some(info)) = self.video_info(video, machine, Consistency::Linearizable).await else { return false };
+        let Some(Some(info)) = self.video_info(video, machine, Consistency::Linearizable).await
+        else {
+            return false;
+        };
         let tracks: Vec<_> = played(&info).cloned().collect();
         if tracks.is_empty() {
             return true;
@@ -134,8 +138,12 @@ impl Client {
 
     /// Some clients buffer as they play, and others fetch everything at once.
     fn settings(&self) -> PlayerSettings {
-        let mut rng = Stream::of(self.world.seed(), &format!("player {} {:?}", self.number, self.world.kernel.now()));
-        let target_buffer = rng.duration(TARGET_BUFFER_MIN, PlayerSettings::default().target_buffer);
+        let mut rng = Stream::of(
+            self.world.seed(),
+            &format!("player {} {:?}", self.number, self.world.kernel.now()),
+        );
+        let target_buffer =
+            rng.duration(TARGET_BUFFER_MIN, PlayerSettings::default().target_buffer);
         PlayerSettings { target_buffer, ..PlayerSettings::default() }
     }
 
@@ -147,7 +155,9 @@ impl Client {
         known: &Known,
         consistency: Consistency,
     ) -> Option<Placement> {
-        let Some(Some(loaded)) = self.video_info(video, machine, consistency).await else { return None };
+        let Some(Some(loaded)) = self.video_info(video, machine, consistency).await else {
+            return None;
+        };
         let mut known = lock(known);
         let is_older = loaded.head.version < known.head.version || newest(&loaded) < newest(&known);
         if is_older || loaded.head.asset != known.head.asset {
@@ -171,7 +181,13 @@ impl Client {
         learned.filter(|_| asked_by(known) != before)
     }
 
-    async fn known_part(&self, known: &Known, track: &str, no: u32, machine: usize) -> Option<Part> {
+    async fn known_part(
+        &self,
+        known: &Known,
+        track: &str,
+        no: u32,
+        machine: usize,
+    ) -> Option<Part> {
         let info = lock(known).clone();
         let of = info.head.tracks.iter().find(|of| of.name == track)?;
         self.part(&info, of, no, machine).await
@@ -183,7 +199,10 @@ fn newest(info: &VideoInfo) -> Option<Epoch> {
 }
 
 fn played(info: &VideoInfo) -> impl Iterator<Item = &Track> {
-    info.head.tracks.iter().filter(|track| matches!(track.kind, TrackKind::Video | TrackKind::Audio))
+    info.head
+        .tracks
+        .iter()
+        .filter(|track| matches!(track.kind, TrackKind::Video | TrackKind::Audio))
 }
 
 fn placement(info: &VideoInfo) -> Placement {
@@ -203,7 +222,8 @@ impl Playback {
             self.received_chunks.insert(*fetch, bytes);
         }
         if let Event::ChunkDone { fetch } | Event::Rebuilt { fetch } = &event
-            && let (Some(piece), Some(bytes)) = (self.player.fetch_target(*fetch), self.received_chunks.remove(fetch))
+            && let (Some(piece), Some(bytes)) =
+                (self.player.fetch_target(*fetch), self.received_chunks.remove(fetch))
         {
             self.held.insert(piece, bytes);
         }
@@ -231,14 +251,17 @@ impl Playback {
                 }
                 match group.rebuild(&members, &[member]) {
                     Ok(mut rebuilt) => {
-                        self.received_chunks.extend(rebuilt.pop().map(|bytes| (fetch, Bytes::from(bytes))));
+                        self.received_chunks
+                            .extend(rebuilt.pop().map(|bytes| (fetch, Bytes::from(bytes))));
                         self.events(Event::Rebuilt { fetch });
                     }
                     Err(_) => self.events(Event::RebuildFailed { fetch }),
                 }
             }
             Effect::CancelFetch { fetch } => drop(self.received_chunks.remove(&fetch)),
-            Effect::Restart { .. } => self.outputs = self.tracks.iter().map(|track| track.init.to_vec()).collect(),
+            Effect::Restart { .. } => {
+                self.outputs = self.tracks.iter().map(|track| track.init.to_vec()).collect()
+            }
             Effect::Feed { at, generation } => {
                 self.output(at);
                 self.events(Event::Consumed { at, generation });
@@ -258,7 +281,10 @@ impl Playback {
 
     fn spawn(&self, job: impl Future<Output = Event> + Send + 'static) {
         let events = self.events.clone();
-        self.client.world.kernel.spawn(WORLD, async move { drop(events.unbounded_send((job.await, None))) });
+        self.client
+            .world
+            .kernel
+            .spawn(WORLD, async move { drop(events.unbounded_send((job.await, None))) });
     }
 
     /// Outputs the track's next bytes.
@@ -285,7 +311,8 @@ impl Playback {
 
     fn fetch_part(&self, track: usize, no: u32) {
         let Some(name) = self.tracks.get(track).map(|track| track.name.clone()) else { return };
-        let (client, known, video, machine) = (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let (client, known, video, machine) =
+            (self.client.clone(), self.known.clone(), self.video, self.machine);
         let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             let mut part = client.known_part(&known, &name, no, machine).await;
@@ -307,10 +334,12 @@ impl Playback {
 
     /// Refreshes the metadata in the background.
     fn refresh(&self) {
-        let (client, known, video, machine) = (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let (client, known, video, machine) =
+            (self.client.clone(), self.known.clone(), self.video, self.machine);
         let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
-            if let Some(placement) = client.learn(video, machine, &known, Consistency::Stale).await {
+            if let Some(placement) = client.learn(video, machine, &known, Consistency::Stale).await
+            {
                 // playback may have ended
                 let _ = events.unbounded_send((Event::Placement(placement), None));
             }
@@ -318,7 +347,8 @@ impl Playback {
     }
 
     fn fetch_chunk(&self, fetch: FetchId, hash: ChunkHash, node: NodeId) {
-        let (client, asset, events) = (self.client.clone(), self.player.asset(), self.events.clone());
+        let (client, asset, events) =
+            (self.client.clone(), self.player.asset(), self.events.clone());
         self.client.world.kernel.spawn(WORLD, async move {
             let received = match client.get(node, asset, hash).await {
                 Ok(bytes) => (Event::ChunkDone { fetch }, Some(bytes)),
@@ -352,7 +382,8 @@ impl Playback {
     }
 
     fn renew(&self) {
-        let (client, known, video, machine) = (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let (client, known, video, machine) =
+            (self.client.clone(), self.known.clone(), self.video, self.machine);
         self.spawn(async move {
             let newer = client.newer(video, machine, &known).await;
             Event::PlacementReloaded(newer.map(Box::new))

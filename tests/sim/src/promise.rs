@@ -85,7 +85,8 @@ impl Promises {
 
     /// The upload has ended.
     pub fn upload_ended(&mut self, file: MediaFile, id: OrderId, at: Duration) {
-        if let Some(upload) = self.uploads.get_mut(&file).and_then(|uploads| uploads.get_mut(id.0)) {
+        if let Some(upload) = self.uploads.get_mut(&file).and_then(|uploads| uploads.get_mut(id.0))
+        {
             upload.ended = Some(at);
         }
     }
@@ -100,13 +101,21 @@ impl Promises {
         level: Level,
         at: Duration,
     ) -> bool {
-        let Some(began) = self.uploads.get(&file).and_then(|uploads| uploads.get(id.0)).map(|upload| upload.began)
+        let Some(began) = self
+            .uploads
+            .get(&file)
+            .and_then(|uploads| uploads.get(id.0))
+            .map(|upload| upload.began)
         else {
             return false;
         };
         let is_new = !self.videos.contains_key(&video);
-        let history =
-            self.videos.entry(video).or_insert(VideoHistory { file, level, keeps_original, orders: Vec::new() });
+        let history = self.videos.entry(video).or_insert(VideoHistory {
+            file,
+            level,
+            keeps_original,
+            orders: Vec::new(),
+        });
         history.level = level.max(history.level);
         if !history.all().any(|order| order.change == Change::Shows && order.began == began) {
             history.orders.push(Some(Order { change: Change::Shows, began, ended: Some(at) }));
@@ -144,7 +153,8 @@ impl Promises {
             Change::Purges => true,
             Change::Hides => {
                 let uploads = self.uploads.get(&history.file).into_iter().flatten();
-                let shows = history.all().filter(|order| order.change == Change::Shows).chain(uploads);
+                let shows =
+                    history.all().filter(|order| order.change == Change::Shows).chain(uploads);
                 !shows.into_iter().any(|show| show.may_follow(hide.began))
             }
         };
@@ -173,7 +183,8 @@ impl VideoHistory {
             let mut hides = self.all().filter(|order| order.change != Change::Shows);
             !hides.any(|hide| hide.may_follow(show.began))
         };
-        self.all().any(|order| order.change == Change::Shows && order.is_over(began) && stays(order))
+        self.all()
+            .any(|order| order.change == Change::Shows && order.is_over(began) && stays(order))
     }
 
     fn promise(&self, now: Duration) -> Promise {
@@ -190,7 +201,8 @@ mod tests {
 
     /// A video that was promised after 2 s. Its upload started after 1 s.
     fn promised() -> (Promises, VideoId, MediaFile) {
-        let (mut promises, video, file) = (Promises::default(), VideoId::from_random([1; 16]), MediaFile::new(1, 1));
+        let (mut promises, video, file) =
+            (Promises::default(), VideoId::from_random([1; 16]), MediaFile::new(1, 1));
         let upload = promises.upload(file, SECOND);
         assert!(promises.promise(video, (file, upload), true, Level::Ready, SECOND * 2));
         promises.upload_ended(file, upload, SECOND * 2);
@@ -212,7 +224,11 @@ mod tests {
         assert_eq!(visibility(&refused, video, 6), (true, false), "as before");
         promises.answered(video, order, true, SECOND * 5);
         assert_eq!(visibility(&promises, video, 6), (false, true));
-        assert_eq!(visibility(&promises, video, 4), (false, false), "a read that began while it was in doubt");
+        assert_eq!(
+            visibility(&promises, video, 4),
+            (false, false),
+            "a read that began while it was in doubt"
+        );
     }
 
     #[test]
@@ -221,10 +237,18 @@ mod tests {
         let early = promises.upload(file, SECOND * 3);
         let order = promises.order(video, Change::Hides, SECOND * 4).expect("a known video");
         promises.answered(video, order, true, SECOND * 5);
-        assert_eq!(visibility(&promises, video, 6), (false, false), "the upload may take it out of the trash");
+        assert_eq!(
+            visibility(&promises, video, 6),
+            (false, false),
+            "the upload may take it out of the trash"
+        );
         promises.promise(video, (file, early), true, Level::Ready, SECOND * 6);
         promises.upload_ended(file, early, SECOND * 6);
-        assert_eq!(visibility(&promises, video, 7), (false, false), "it may have been listed before it was hidden");
+        assert_eq!(
+            visibility(&promises, video, 7),
+            (false, false),
+            "it may have been listed before it was hidden"
+        );
         let restore = promises.order(video, Change::Shows, SECOND * 8).expect("a known video");
         promises.answered(video, restore, true, SECOND * 9);
         assert_eq!(visibility(&promises, video, 10), (true, false));

@@ -39,7 +39,12 @@ impl Client {
         request: Request,
         answer: impl Fn(Reply) -> Option<T>,
     ) -> Option<T> {
-        let others = self.world.active_machines().into_iter().map(|other| other.at).filter(|other| *other != machine);
+        let others = self
+            .world
+            .active_machines()
+            .into_iter()
+            .map(|other| other.at)
+            .filter(|other| *other != machine);
         for at in [machine].into_iter().chain(others) {
             let reply = self.world.call(self.end, at, request.clone(), SILENCE_MAX).await;
             if let Some(answer) = reply.ok().and_then(&answer) {
@@ -58,7 +63,8 @@ impl Client {
     ) -> Option<Option<Box<VideoInfo>>> {
         let began = self.world.kernel.now();
         let request = Request::VideoInfo { video, consistency };
-        let info_of = |reply| if let Reply::VideoInfo(Ok(info)) = reply { Some(info) } else { None };
+        let info_of =
+            |reply| if let Reply::VideoInfo(Ok(info)) = reply { Some(info) } else { None };
         let info = self.ask_any_node(machine, request, info_of).await?;
         if consistency == Consistency::Linearizable {
             match info {
@@ -70,10 +76,17 @@ impl Client {
     }
 
     /// A manifest part, from any node that has the listed one.
-    pub(crate) async fn part(&self, info: &VideoInfo, track: &Track, no: u32, machine: usize) -> Option<Part> {
+    pub(crate) async fn part(
+        &self,
+        info: &VideoInfo,
+        track: &Track,
+        no: u32,
+        machine: usize,
+    ) -> Option<Part> {
         let named = track.parts.get(usize::try_from(no).ok()?)?.hash;
         let (asset, version) = (info.head.asset, info.head.version);
-        let request = Request::Part { asset, version, ballot: track.ballot, track: track.name.clone(), no };
+        let request =
+            Request::Part { asset, version, ballot: track.ballot, track: track.name.clone(), no };
         let info_of = |reply| match reply {
             Reply::Part(Some(bytes)) if Hash::of(&bytes) == named => Part::decode(&bytes).ok(),
             _ => None,
@@ -108,7 +121,9 @@ impl Client {
                     let (group, member) = part.group_of(info.head.asset, info.head.scheme, chunk);
                     let read = read_group(self, info.head.asset, &group, &[member], &known).await;
                     match read.members {
-                        Ok(members) => members.iter().for_each(|member| bytes.extend_from_slice(member)),
+                        Ok(members) => {
+                            members.iter().for_each(|member| bytes.extend_from_slice(member))
+                        }
                         Err(failure) => return self.failed(video, &failure.to_string()),
                     }
                 }
@@ -131,7 +146,12 @@ impl Client {
 
 /// Clients read chunks as nodes do, from any node that has them.
 impl ChunkSource for Client {
-    async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<bytes::Bytes, FetchError> {
+    async fn get(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> Result<bytes::Bytes, FetchError> {
         let Some(machine) = self.machine_of(node) else {
             return Err(FetchError::Unavailable(format!("{node} is gone")));
         };
@@ -144,13 +164,17 @@ impl ChunkSource for Client {
         let Some(machine) = self.machine_of(node) else { return };
         let (world, end) = (std::sync::Arc::clone(&self.world), self.end);
         self.world.kernel.spawn(WORLD, async move {
-            let check = Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };
+            let check =
+                Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };
             // the result does not matter
             drop(world.call(end, machine, check, GET_TIMEOUT).await);
         });
     }
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         Some(work())
     }
 }

@@ -73,7 +73,8 @@ pub fn run(case: Case, tracing: Tracing) -> Outcome {
     let world = World::new(case, tracing);
     // a panic is reported with its seed
     if let Err(panic) = catch_unwind(AssertUnwindSafe(|| run_phases(&world, length))) {
-        world.violated("PANIC", panic_message(&*panic).unwrap_or("something broke down").to_owned());
+        world
+            .violated("PANIC", panic_message(&*panic).unwrap_or("something broke down").to_owned());
     }
     let outcome = Outcome {
         seed,
@@ -90,7 +91,10 @@ pub fn run(case: Case, tracing: Tracing) -> Outcome {
 
 /// The message of a panic.
 fn panic_message(panic: &(dyn Any + Send)) -> Option<&str> {
-    panic.downcast_ref::<String>().map(String::as_str).or_else(|| panic.downcast_ref::<&str>().copied())
+    panic
+        .downcast_ref::<String>()
+        .map(String::as_str)
+        .or_else(|| panic.downcast_ref::<&str>().copied())
 }
 
 /// The faults, their end, and the recovery.
@@ -143,7 +147,8 @@ pub fn caught_by(mutant: Mutant, seeds: Range<u64>, jobs: usize) -> Option<(u64,
         if lock(&caught).is_some_and(|(first, _)| first < seed) {
             return false;
         }
-        let violations = run(Case { mutant: Some(mutant), ..Case::new(seed) }, Tracing::Off).violations;
+        let violations =
+            run(Case { mutant: Some(mutant), ..Case::new(seed) }, Tracing::Off).violations;
         if let Some(violation) = violations.first() {
             let mut caught = lock(&caught);
             *caught = caught.into_iter().chain([(seed, violation.id)]).min();
@@ -213,13 +218,16 @@ fn make_room(world: &Arc<World>) {
         let leaving: Vec<NodeId> = {
             let state = world.log.truth().snapshot();
             let nodes = state.view().all_nodes().unwrap_or_default();
-            let leaving = nodes.iter().filter(|node| !node.removed && node.desired_state != DesiredState::In);
+            let leaving =
+                nodes.iter().filter(|node| !node.removed && node.desired_state != DesiredState::In);
             leaving.map(|node| node.id).filter(|node| world.machine_of(*node).is_some()).collect()
         };
         let mut active_machines = world.active_machines().len();
         if world.seed().is_multiple_of(2) {
             for node in leaving {
-                client.order(Command::NodeSetDesiredState { node, desired_state: DesiredState::In }).await;
+                client
+                    .order(Command::NodeSetDesiredState { node, desired_state: DesiredState::In })
+                    .await;
             }
         } else {
             active_machines = active_machines.saturating_sub(leaving.len());
@@ -233,14 +241,18 @@ fn make_room(world: &Arc<World>) {
 
 /// Reads and plays everything that was promised, with one client for each video.
 fn check_promises(world: &Arc<World>) {
-    let promises = world.oracle.promises().into_iter().filter(|(_, promise)| !promise.may_be_hidden);
+    let promises =
+        world.oracle.promises().into_iter().filter(|(_, promise)| !promise.may_be_hidden);
     let promises: Vec<_> = promises.collect();
     let left = Arc::new(AtomicUsize::new(promises.len()));
     for (at, (video, promise)) in promises.into_iter().enumerate() {
         let (of, left) = (Arc::clone(world), Arc::clone(&left));
         world.kernel.spawn(WORLD, async move {
             if !of.reads(video, at).await {
-                of.violated("DUR-1", format!("video {} cannot be read after recovery", video.short()));
+                of.violated(
+                    "DUR-1",
+                    format!("video {} cannot be read after recovery", video.short()),
+                );
             }
             if promise.level == Level::Ready {
                 has_all(&of, video, promise.file);
@@ -267,11 +279,17 @@ fn has_all(world: &Arc<World>, video: VideoId, file: MediaFile) {
     let shown = state.view().video(video).ok().flatten();
     let asset = shown.and_then(|video| state.view().asset(video.asset).ok().flatten());
     let status = asset.as_ref().map(|asset| asset.status.clone());
-    let tracks = asset.iter().flat_map(|asset| &asset.tracks).filter(|track| track.kind != TrackKind::Original);
+    let tracks = asset
+        .iter()
+        .flat_map(|asset| &asset.tracks)
+        .filter(|track| track.kind != TrackKind::Original);
     let has: Vec<_> = tracks.map(|track| track.name.clone()).collect();
     let expected = file.tracks();
     if status != Some(IngestStatus::Ready) || has != expected {
-        let what = format!("video {} was ready and is {status:?} with {has:?} of {expected:?}", video.short());
+        let what = format!(
+            "video {} was ready and is {status:?} with {has:?} of {expected:?}",
+            video.short()
+        );
         world.violated("DUR-1", what);
     }
 }

@@ -60,7 +60,11 @@ impl Client {
     }
 
     /// Asks one node after the other until one answers.
-    async fn until_answered(&self, client: Option<(ClientId, u64)>, command: &Command) -> Option<Response> {
+    async fn until_answered(
+        &self,
+        client: Option<(ClientId, u64)>,
+        command: &Command,
+    ) -> Option<Response> {
         for attempt in 0..ATTEMPTS_MAX {
             let machine = self.choose((self.number + attempt) as u64);
             let order = Request::Order { client, command: command.clone() };

@@ -40,7 +40,9 @@ fn the_same_seed_gives_the_same_trace() {
 #[test]
 fn upload_falls_back_when_copying_fails_midway() {
     let seed = 3;
-    let file = (1..).find(|file| MediaFile::new(seed, *file).ends_inside()).expect("some seed has such a video");
+    let file = (1..)
+        .find(|file| MediaFile::new(seed, *file).ends_inside())
+        .expect("some seed has such a video");
     let shape = Shape { machines: 3, ..Case::new(seed).shape };
     let acts = vec![(Duration::from_secs(1), Act::Upload { file, node: 0, redundancy: 3 })];
     let outcome = run(Case { seed, shape, faults: Vec::new(), acts, mutant: None }, Tracing::Kept);

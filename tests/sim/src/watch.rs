@@ -45,7 +45,9 @@ impl Drop for Watch {
 fn watch() {
     loop {
         thread::sleep(POLL_INTERVAL);
-        if let Some((command, _)) = lock(&RUNNING).values().find(|(_, began)| began.elapsed() > CASE_TAKES_MAX) {
+        if let Some((command, _)) =
+            lock(&RUNNING).values().find(|(_, began)| began.elapsed() > CASE_TAKES_MAX)
+        {
             // bypasses the output capture of tests; a failure cannot be reported
             let _ = writeln!(io::stderr(), "the case hangs: {command}");
             process::exit(1);

@@ -73,8 +73,9 @@ impl World {
         let kernel = Kernel::default();
         let seed = case.seed;
         let mut rng = Stream::of(seed, "machines");
-        let machines: Vec<_> =
-            (0..case.shape.machines).map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones)).collect();
+        let machines: Vec<_> = (0..case.shape.machines)
+            .map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones))
+            .collect();
         let base = bootstrapped(&machines[0], &mut rng);
         let mut truth = Replica::new(base);
         let (mut entries, mut changes) = (Vec::new(), Vec::new());
@@ -86,7 +87,11 @@ impl World {
             changes.push(Arc::new(change));
         }
         let layout = first_layout(&truth, &machines);
-        let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command: Command::LayoutSet { layout } };
+        let entry = CommandEntry {
+            wall_ms: WALL_BEGAN_MS,
+            client: None,
+            command: Command::LayoutSet { layout },
+        };
         let (response, change) = truth.apply(&entry);
         assert!(response.into_result().is_ok(), "the first layout of all nodes");
         entries.push(Arc::new(entry));
@@ -154,7 +159,10 @@ impl World {
     /// The machine of a node.
     #[must_use]
     pub fn machine_of(&self, node: NodeId) -> Option<usize> {
-        lock(&self.machines).iter().find(|machine| machine.id() == Some(node)).map(|machine| machine.at)
+        lock(&self.machines)
+            .iter()
+            .find(|machine| machine.id() == Some(node))
+            .map(|machine| machine.at)
     }
 
     /// Adds a machine with empty disks.
@@ -180,11 +188,16 @@ impl World {
 
     /// A machine's wall-clock time. Only used for display.
     pub(crate) fn wall_ms(&self, machine: usize) -> u64 {
-        let jumped: i64 =
-            lock(&self.hardware).clocks_ms.iter().filter(|(at, _)| *at == machine).map(|(_, ms)| ms).sum();
+        let jumped: i64 = lock(&self.hardware)
+            .clocks_ms
+            .iter()
+            .filter(|(at, _)| *at == machine)
+            .map(|(_, ms)| ms)
+            .sum();
         // clocks always differ a little
         let skew_ms = machine as u64 * SKEW_MS;
-        (WALL_BEGAN_MS + skew_ms + crate::node::millis(self.kernel.now())).saturating_add_signed(jumped)
+        (WALL_BEGAN_MS + skew_ms + crate::node::millis(self.kernel.now()))
+            .saturating_add_signed(jumped)
     }
 
     pub(crate) fn jump_clock(&self, machine: usize, by_ms: i64) {
@@ -192,7 +205,12 @@ impl World {
     }
 
     pub(crate) fn apply_stall(&self, machine: usize) -> Duration {
-        lock(&self.hardware).apply_stalls.iter().filter(|(at, _)| *at == machine).map(|(_, by)| *by).sum()
+        lock(&self.hardware)
+            .apply_stalls
+            .iter()
+            .filter(|(at, _)| *at == machine)
+            .map(|(_, by)| *by)
+            .sum()
     }
 
     pub(crate) fn stall_apply(&self, machine: usize, by: Option<Duration>) {
@@ -245,7 +263,9 @@ fn zone_name(zone: usize) -> String {
 
 fn new_machine(shape: &Shape, rng: &mut Stream, at: usize, zone: usize) -> Arc<Machine> {
     let key = Uuid::from_bytes(rng.bytes());
-    let drives = (0..shape.drives).map(|_| Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes)).collect();
+    let drives = (0..shape.drives)
+        .map(|_| Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes))
+        .collect();
     Arc::new(Machine::new(at, zone_name(zone), key, drives, Replica::default()))
 }
 
@@ -264,7 +284,8 @@ fn bootstrapped(first: &Machine, rng: &mut Stream) -> MemKvStore {
         weight_milli: DEFAULT_WEIGHT_MILLI,
         desired_state: DesiredState::In,
     };
-    let layout = Layout::new(Epoch(1), vec![node], vec![vec![0]; SLOTS]).expect("one node in every slot");
+    let layout =
+        Layout::new(Epoch(1), vec![node], vec![vec![0]; SLOTS]).expect("one node in every slot");
     let key = [vec![LAYOUTS], 1_u64.to_be_bytes().to_vec()].concat();
     txn.put_raw(key, codec::encode(&layout));
     let writes = txn.into_writes();
@@ -277,7 +298,11 @@ fn founding(shape: &Shape, machines: &[Arc<Machine>]) -> Vec<Command> {
     let mut commands = Vec::new();
     for (id, machine) in (2..).zip(&machines[1..]) {
         commands.push(Command::NodeJoin { key: machine.kept().key, spec: spec(machine) });
-        commands.push(Command::NodeUpdate { node: NodeId(id), spec: spec(machine), dirs: dir_specs(machine) });
+        commands.push(Command::NodeUpdate {
+            node: NodeId(id),
+            spec: spec(machine),
+            dirs: dir_specs(machine),
+        });
     }
     commands.extend(shape.settings.iter().map(|(name, value)| {
         let (min, max) = name.range();

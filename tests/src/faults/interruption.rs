@@ -31,8 +31,14 @@ pub const FAULTS: [(Target, Fault); 4] = [
 ];
 
 /// Every fault of leader and receiver.
-pub const ALL_FAULTS: [(Target, Fault); 6] =
-    [FAULTS[0], FAULTS[1], FAULTS[2], FAULTS[3], (Target::Both, Fault::Kill), (Target::Both, Fault::Freeze)];
+pub const ALL_FAULTS: [(Target, Fault); 6] = [
+    FAULTS[0],
+    FAULTS[1],
+    FAULTS[2],
+    FAULTS[3],
+    (Target::Both, Fault::Kill),
+    (Target::Both, Fault::Freeze),
+];
 
 /// The videos that must be readable all the time.
 #[derive(Debug, Default)]
@@ -49,7 +55,13 @@ impl StoredVideos {
 
     /// Injects the fault, and kills another node if it hits only one. Reads every video and uploads one before they
     /// come back.
-    pub fn interrupt(&mut self, cluster: &mut Cluster, receiver: usize, target: Target, fault: Fault) {
+    pub fn interrupt(
+        &mut self,
+        cluster: &mut Cluster,
+        receiver: usize,
+        target: Target,
+        fault: Fault,
+    ) {
         let leader = cluster.await_leader();
         let mut hit = match target {
             Target::Leader => vec![leader],
@@ -58,9 +70,11 @@ impl StoredVideos {
         };
         // the receiver may lead
         hit.dedup();
-        let others: Vec<_> = (0..cluster.size()).filter(|at| ![leader, receiver].contains(at)).collect();
+        let others: Vec<_> =
+            (0..cluster.size()).filter(|at| ![leader, receiver].contains(at)).collect();
         // a different one each time
-        let killed = others.get(self.videos.len() % others.len()).copied().filter(|_| hit.len() < 2);
+        let killed =
+            others.get(self.videos.len() % others.len()).copied().filter(|_| hit.len() < 2);
         eprintln!("{fault:?} of {target:?}: nodes {hit:?}; {killed:?} is killed too");
         for at in &hit {
             match fault {

@@ -49,7 +49,8 @@ pub fn survive_kills(kills: u32) {
     let (next, is_stopped) = (AtomicU64::new(0), AtomicBool::new(false));
     let (chunks, addr) = (ChunkLoad::default(), node.addr().to_owned());
     let work_dir = node.work_dir();
-    let users: Vec<_> = (0..UPLOAD_CLIENTS).map(|no| node.tools().other_user(&format!("client-{no}"))).collect();
+    let users: Vec<_> =
+        (0..UPLOAD_CLIENTS).map(|no| node.tools().other_user(&format!("client-{no}"))).collect();
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         for tools in &users {
@@ -95,14 +96,22 @@ pub fn survive_kills(kills: u32) {
 /// Requires that neither recovery nor a read has found a loss. A torn tail is none: it was never acknowledged.
 fn assert_no_loss(node: &Node) {
     let log = node.log();
-    let is_loss = |line: &&str| line.contains("superblock") && (line.contains("WARN") || line.contains("ERROR"));
+    let is_loss = |line: &&str| {
+        line.contains("superblock") && (line.contains("WARN") || line.contains("ERROR"))
+    };
     let losses: Vec<_> = log.lines().filter(is_loss).collect();
     assert!(losses.is_empty(), "{losses:#?}");
     let metrics = http::get(node.addr(), "/metrics").expect("the node answers").body;
     let metrics = String::from_utf8(metrics).expect("metrics are text");
     for metric in ["vsd_quarantined_bytes", "vsd_corrupt_reads_total"] {
-        let values = metrics.lines().filter(|line| line.starts_with(metric)).map(|line| line.rsplit(' ').next());
-        assert!(values.clone().count() > 0 && values.clone().all(|value| value == Some("0")), "{metric}: {metrics}");
+        let values = metrics
+            .lines()
+            .filter(|line| line.starts_with(metric))
+            .map(|line| line.rsplit(' ').next());
+        assert!(
+            values.clone().count() > 0 && values.clone().all(|value| value == Some("0")),
+            "{metric}: {metrics}"
+        );
     }
 }
 
@@ -133,7 +142,8 @@ fn check_library(node: &Node, acknowledged: Vec<(String, String)>) {
     for video in tools.ls(&["--limit", "100000"]) {
         let id = video["id"].as_str().expect("the video has an id");
         assert_eq!(video["status"], "ready", "{video}");
-        let sha256 = expected.remove(id).unwrap_or_else(|| panic!("listed but never acknowledged: {video}"));
+        let sha256 =
+            expected.remove(id).unwrap_or_else(|| panic!("listed but never acknowledged: {video}"));
         assert_eq!(tools.download(id, &node.work_dir().join("copy.mp4")), sha256, "{video}");
         let played = tools.vsplay(&[id, "--headless", "--no-clock", "--report", "-"]).ok().json();
         assert_eq!(played["tracks"].as_array().map(Vec::len), Some(2), "{played}");

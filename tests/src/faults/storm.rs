@@ -106,16 +106,23 @@ pub fn survive_storm(duration: Duration) {
     let mut cluster = Cluster::start(NODES, &["storage.scrub_rate=1GiB/s"]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
-    let (library, work_dir, is_stopped) = (Library::default(), cluster.work_dir(), AtomicBool::new(false));
+    let (library, work_dir, is_stopped) =
+        (Library::default(), cluster.work_dir(), AtomicBool::new(false));
     let counts = [const { AtomicU64::new(0) }; 3];
-    let [viewer, uploader, librarian] = ["viewer", "uploader", "librarian"].map(|name| tools.other_user(name));
+    let [viewer, uploader, librarian] =
+        ["viewer", "uploader", "librarian"].map(|name| tools.other_user(name));
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let [downloads, uploads, changes] = &counts;
         let threads = [
-            scope.spawn(repeat(&is_stopped, downloads, |number| download(&viewer, number, &library))),
-            scope.spawn(repeat(&is_stopped, uploads, |number| upload(&uploader, number, &work_dir, &library))),
-            scope.spawn(repeat(&is_stopped, changes, |number| change(&librarian, number, &library))),
+            scope.spawn(repeat(&is_stopped, downloads, |number| {
+                download(&viewer, number, &library)
+            })),
+            scope.spawn(repeat(&is_stopped, uploads, |number| {
+                upload(&uploader, number, &work_dir, &library)
+            })),
+            scope
+                .spawn(repeat(&is_stopped, changes, |number| change(&librarian, number, &library))),
         ];
         let until = Instant::now() + duration;
         while Instant::now() < until && !threads.iter().any(thread::ScopedJoinHandle::is_finished) {
@@ -125,11 +132,16 @@ pub fn survive_storm(duration: Duration) {
         threads.into_iter().for_each(|thread| thread.join().expect("no client got a wrong answer"));
     });
     tools.await_available();
-    let (left, acknowledged) = (library.videos().clone(), library.acknowledged.load(Ordering::SeqCst));
+    let (left, acknowledged) =
+        (library.videos().clone(), library.acknowledged.load(Ordering::SeqCst));
     let [downloads, _, changes] = counts.map(AtomicU64::into_inner);
-    eprintln!("{acknowledged} videos acknowledged, {} left; {downloads} downloads, {changes} changes", left.len());
+    eprintln!(
+        "{acknowledged} videos acknowledged, {} left; {downloads} downloads, {changes} changes",
+        left.len()
+    );
     assert!(!left.is_empty(), "nothing was stored, so nothing is tested");
-    let videos: Vec<_> = left.into_iter().map(|video| Video::load(&tools, video.id, &video.path)).collect();
+    let videos: Vec<_> =
+        left.into_iter().map(|video| Video::load(&tools, video.id, &video.path)).collect();
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
     await_repair_idle(&tools);
     videos.iter().for_each(|video| video.assert_reads(&tools));
@@ -233,11 +245,15 @@ fn upload(tools: &Tools, number: u64, work_dir: &Path, library: &Library) {
     let path = numbered(Clip::Standard, number, work_dir);
     let scheme = SCHEMES[usize::try_from(number % 3).expect("it is small")];
     let output = tools.try_upload(&path, &["--redundancy", scheme, "--timeout", COMMAND_TIMEOUT]);
-    let ready = output.json_lines().into_iter().find(|line| line["status"] == "ready" && output.code == 0);
+    let ready =
+        output.json_lines().into_iter().find(|line| line["status"] == "ready" && output.code == 0);
     match ready.as_ref().and_then(|line| line["video_id"].as_str()) {
         Some(id) => library.add(Acknowledged { id: id.to_owned(), path }),
         None => {
-            assert!(is_down(&output) || output.code == 1, "an upload may only fail because nodes are down: {output}");
+            assert!(
+                is_down(&output) || output.code == 1,
+                "an upload may only fail because nodes are down: {output}"
+            );
             fs::remove_file(path).expect("the file is removed");
         }
     }
@@ -254,7 +270,8 @@ fn change(tools: &Tools, number: u64, library: &Library) {
     let timeout = ["--timeout", COMMAND_TIMEOUT];
     let output = match (oldest, library.any_video(number)) {
         (Some(video), _) => {
-            let output = tools.vsctl(&[&["video", "purge", &video.id, "--yes"], &timeout[..]].concat());
+            let output =
+                tools.vsctl(&[&["video", "purge", &video.id, "--yes"], &timeout[..]].concat());
             fs::remove_file(video.path).expect("the file is removed");
             output
         }
@@ -275,7 +292,9 @@ fn download(tools: &Tools, number: u64, library: &Library) {
     let expected = library.has(&id).then(|| fs::read(&path).ok()).flatten();
     let copy = path.with_extension("copy");
     let mut command = tools.command("vsctl");
-    let output = program::run(command.args(["download", "--force", "--timeout", COMMAND_TIMEOUT, &id]).arg(&copy));
+    let output = program::run(
+        command.args(["download", "--force", "--timeout", COMMAND_TIMEOUT, &id]).arg(&copy),
+    );
     match output.code {
         0 => {
             let expected = expected.map(|bytes| sha256_of(&bytes));

@@ -173,17 +173,23 @@ impl Client {
         }
         let is_known = answer.is_some();
         let (output, videos) = match answer {
-            Some(Ok(videos)) => (Some(Output::Done(videos.first().map(|video| video.revision))), videos),
+            Some(Ok(videos)) => {
+                (Some(Output::Done(videos.first().map(|video| video.revision))), videos)
+            }
             Some(Err(())) => (Some(Output::Conflict), Vec::new()),
             None => (None, Vec::new()),
         };
-        let operation = |input, output| Operation { client: self.no, input, output, called, returned };
+        let operation =
+            |input, output| Operation { client: self.no, input, output, called, returned };
         let change = input(request).map(|input| (video, operation(input, output)));
         let read = |(video, state): (usize, VideoState)| match &change {
             None => (video, operation(Input::Read, Some(Output::Seen(state)))),
             Some(_) => {
                 let VideoState { trashed, title, .. } = state;
-                (video, operation(Input::Read, Some(Output::SeenWithoutRevision { trashed, title })))
+                (
+                    video,
+                    operation(Input::Read, Some(Output::SeenWithoutRevision { trashed, title })),
+                )
             }
         };
         let reads: Vec<_> = self.seen(&videos).into_iter().map(read).collect();
@@ -210,7 +216,9 @@ impl Client {
             let session = self.uuid();
             let request = v1::OpenClientRequest { client: session.clone() };
             let opened = match self.connection().await {
-                Ok(connection) => call(CALL_TIMEOUT, connection.meta().open_client(request)).await.map(drop),
+                Ok(connection) => {
+                    call(CALL_TIMEOUT, connection.meta().open_client(request)).await.map(drop)
+                }
                 Err(failure) => Err(failure),
             };
             match opened {
@@ -235,7 +243,9 @@ impl Client {
         loop {
             match self.attempt(video, request, call_id).await {
                 Ok(videos) => return Some(Ok(videos)),
-                Err(failure) if failure.code == ErrorCode::Conflict && call_id.is_some() => return Some(Err(())),
+                Err(failure) if failure.code == ErrorCode::Conflict && call_id.is_some() => {
+                    return Some(Err(()));
+                }
                 Err(failure) => self.next_node(&failure).await,
             }
             if began.elapsed() > timeout {
@@ -262,9 +272,13 @@ impl Client {
                     sha256: shared.sha256.clone(),
                     ..v1::BeginRequest::default()
                 };
-                let answer = call(CALL_TIMEOUT, connection.upload().begin(call_id.attach(request))).await?;
+                let answer =
+                    call(CALL_TIMEOUT, connection.upload().begin(call_id.attach(request))).await?;
                 let session = answer.session.expect("the answer has a session");
-                assert!(session.deduplicated && session.video == video, "the library has these bytes: {session:?}");
+                assert!(
+                    session.deduplicated && session.video == video,
+                    "the library has these bytes: {session:?}"
+                );
                 Ok(Vec::new())
             }
             (Call::Edit { title, if_revision }, Some(call_id)) => {
@@ -274,11 +288,17 @@ impl Client {
                     if_revision: if_revision.unwrap_or(0),
                     ..v1::EditVideoRequest::default()
                 };
-                Ok(vec![call(CALL_TIMEOUT, connection.meta().edit_video(call_id.attach(request))).await?])
+                Ok(vec![
+                    call(CALL_TIMEOUT, connection.meta().edit_video(call_id.attach(request)))
+                        .await?,
+                ])
             }
             (Call::Delete, Some(call_id)) => {
                 let request = v1::VideoRef { video, dry_run: false };
-                Ok(vec![call(CALL_TIMEOUT, connection.meta().trash_video(call_id.attach(request))).await?])
+                Ok(vec![
+                    call(CALL_TIMEOUT, connection.meta().trash_video(call_id.attach(request)))
+                        .await?,
+                ])
             }
             (Call::Read, None) => {
                 let request = v1::GetVideoRequest { video, ..v1::GetVideoRequest::default() };
@@ -287,9 +307,17 @@ impl Client {
             }
             (Call::List, None) => {
                 let statuses = ALL_STATUSES.into_iter().map(Into::into).collect();
-                let request = v1::ListVideosRequest { limit: PAGE_ITEMS, statuses, ..v1::ListVideosRequest::default() };
+                let request = v1::ListVideosRequest {
+                    limit: PAGE_ITEMS,
+                    statuses,
+                    ..v1::ListVideosRequest::default()
+                };
                 let items = call(CALL_TIMEOUT, connection.meta().list_videos(request)).await?.items;
-                assert_eq!(items.len(), self.shared.videos.len(), "every video is listed once: {items:?}");
+                assert_eq!(
+                    items.len(),
+                    self.shared.videos.len(),
+                    "every video is listed once: {items:?}"
+                );
                 Ok(items)
             }
             _ => unreachable!("only changes have a call id"),

@@ -58,7 +58,9 @@ impl History {
         for (video, operation) in records.iter().flat_map(|record| &record.operations) {
             by_video[*video].push(operation.clone());
         }
-        by_video.iter_mut().for_each(|operations| operations.sort_by_key(|operation| operation.called));
+        by_video
+            .iter_mut()
+            .for_each(|operations| operations.sort_by_key(|operation| operation.called));
         Self { videos, records, by_video }
     }
 
@@ -75,9 +77,11 @@ impl History {
     }
 
     fn overlap(&self, video: usize) -> f64 {
-        let operations: Vec<_> = self.records.iter().filter(|record| record.video == Some(video)).collect();
+        let operations: Vec<_> =
+            self.records.iter().filter(|record| record.video == Some(video)).collect();
         let overlaps = |one: &&&Record| {
-            let meets = |other: &&Record| one.called <= other.returned && other.called <= one.returned;
+            let meets =
+                |other: &&Record| one.called <= other.returned && other.called <= one.returned;
             operations.iter().any(|other| other.client != one.client && meets(other))
         };
         let overlapping = operations.iter().filter(overlaps).count();
@@ -93,9 +97,12 @@ impl History {
             let (known, unknown) = kinds.entry(record.kind).or_default();
             *(if record.is_known { known } else { unknown }) += 1;
         }
-        let kinds: Vec<_> =
-            kinds.iter().map(|(kind, (known, unknown))| format!("{kind:?} {known}+{unknown}")).collect();
-        let overlaps: Vec<_> = self.overlaps().iter().map(|share| format!("{:.0} %", share * 100.0)).collect();
+        let kinds: Vec<_> = kinds
+            .iter()
+            .map(|(kind, (known, unknown))| format!("{kind:?} {known}+{unknown}"))
+            .collect();
+        let overlaps: Vec<_> =
+            self.overlaps().iter().map(|share| format!("{:.0} %", share * 100.0)).collect();
         let (completed, all) = (self.completed(), self.records.len());
         format!(
             "{completed} operations of known outcome and {} of unknown on {} videos\nkinds (known+unknown): {}\n\
@@ -128,8 +135,9 @@ impl History {
 
     /// Makes one read return a state that was known to be outdated when it was called. Returns its video.
     pub fn inject_stale_read(&mut self) -> Option<usize> {
-        let (video, (read, older)) =
-            (0..).zip(&self.by_video).find_map(|(video, all)| Some((video, find_stale_read(all)?)))?;
+        let (video, (read, older)) = (0..)
+            .zip(&self.by_video)
+            .find_map(|(video, all)| Some((video, find_stale_read(all)?)))?;
         self.by_video[video][read].output = Some(Output::Seen(older));
         Some(video)
     }
@@ -144,10 +152,13 @@ impl History {
             let mut seen: Vec<_> = operations.iter().filter_map(revision_seen).collect();
             seen.sort_unstable();
             seen.dedup();
-            let Some(from) = seen.get(seen.len() / 2).copied().filter(|_| seen.len() > 2) else { return false };
+            let Some(from) = seen.get(seen.len() / 2).copied().filter(|_| seen.len() > 2) else {
+                return false;
+            };
             for operation in operations {
-                if let Some(Output::Seen(VideoState { revision, .. }) | Output::Done(Some(revision))) =
-                    &mut operation.output
+                if let Some(
+                    Output::Seen(VideoState { revision, .. }) | Output::Done(Some(revision)),
+                ) = &mut operation.output
                     && *revision >= from
                 {
                     *revision += 1;

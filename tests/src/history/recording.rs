@@ -61,7 +61,9 @@ impl Recording {
     /// Waits until so many more operations are completed, or a client has failed.
     pub fn await_completed(&self, operations: usize) {
         let enough = self.completed() + operations;
-        wait_for("clients to complete operations", || (self.completed() >= enough || self.has_failed()).then_some(()));
+        wait_for("clients to complete operations", || {
+            (self.completed() >= enough || self.has_failed()).then_some(())
+        });
     }
 
     /// Whether a client has panicked; [`finish`](Self::finish) shows why.
@@ -87,8 +89,9 @@ impl Recording {
             records.extend(Client::new(last, shared.clone(), Rng::seeded(1)).read_all().await);
             records
         };
-        let records =
-            runtime.block_on(async { tokio::time::timeout(TIMEOUT, ends).await.expect("the clients stop in time") });
+        let records = runtime.block_on(async {
+            tokio::time::timeout(TIMEOUT, ends).await.expect("the clients stop in time")
+        });
         History::new(shared.videos.clone(), records)
     }
 }
@@ -101,7 +104,8 @@ fn upload_video(cluster: &Cluster, number: u64, runtime: &Runtime) -> SharedVide
     assert_eq!(video.report["status"], "ready", "{}", video.report);
     let read = async {
         let connection = Connection::connect(&cluster.endpoints()[..1], CALL_TIMEOUT).await?;
-        let request = v1::GetVideoRequest { video: video.id.clone(), ..v1::GetVideoRequest::default() };
+        let request =
+            v1::GetVideoRequest { video: video.id.clone(), ..v1::GetVideoRequest::default() };
         call(CALL_TIMEOUT, connection.meta().get_video(request)).await
     };
     let detail = runtime.block_on(read).unwrap_or_else(|failure| panic!("{failure}"));

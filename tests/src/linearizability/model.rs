@@ -10,7 +10,11 @@ pub trait Model {
 
     /// The state after the operation; `None` if it cannot return this output from `state`. It can if the output is
     /// unknown.
-    fn step(state: &Self::State, input: &Self::Input, output: Option<&Self::Output>) -> Option<Self::State>;
+    fn step(
+        state: &Self::State,
+        input: &Self::Input,
+        output: Option<&Self::Output>,
+    ) -> Option<Self::State>;
 
     /// Whether the operation changes no state.
     fn is_read(input: &Self::Input) -> bool;

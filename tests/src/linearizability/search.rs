@@ -77,7 +77,11 @@ impl<S: Clone + Eq + std::hash::Hash> Frontier<S> {
 
     fn configurations(&self) -> impl Iterator<Item = Configuration<S>> {
         self.by_state.iter().flat_map(|((state, done), used)| {
-            used.iter().map(|used| Configuration { state: state.clone(), done: *done, used: used.clone() })
+            used.iter().map(|used| Configuration {
+                state: state.clone(),
+                done: *done,
+                used: used.clone(),
+            })
         })
     }
 
@@ -111,7 +115,11 @@ pub(super) struct Search<'a, M: Model> {
 }
 
 impl<'a, M: Model> Search<'a, M> {
-    pub(super) fn new(initial: &M::State, operations: &'a [OperationOf<M>], frontier_max: usize) -> Self {
+    pub(super) fn new(
+        initial: &M::State,
+        operations: &'a [OperationOf<M>],
+        frontier_max: usize,
+    ) -> Self {
         let mut inputs: Vec<&M::Input> = Vec::new();
         let mut events = Vec::new();
         for (at, operation) in operations.iter().enumerate() {
@@ -138,7 +146,17 @@ impl<'a, M: Model> Search<'a, M> {
         let mut frontier = Frontier::new();
         frontier.insert(&Configuration { state: initial.clone(), done: 0, used: used.clone() });
         let (pending, called) = (Vec::new(), used);
-        Self { operations, events, rank_max, pending, inputs, called, frontier, frontier_max, certain: None }
+        Self {
+            operations,
+            events,
+            rank_max,
+            pending,
+            inputs,
+            called,
+            frontier,
+            frontier_max,
+            certain: None,
+        }
     }
 
     pub(super) fn run(mut self) -> Verdict<M> {
@@ -166,19 +184,30 @@ impl<'a, M: Model> Search<'a, M> {
     fn call(&mut self, operation: usize) {
         let called = &self.operations[operation];
         if called.output.is_none() {
-            let class = self.inputs.iter().position(|input| **input == called.input).expect("every input is listed");
+            let class = self
+                .inputs
+                .iter()
+                .position(|input| **input == called.input)
+                .expect("every input is listed");
             self.called[class] += 1;
         } else if let Some(free) = self.pending.iter().position(Option::is_none) {
             self.pending[free] = Some(operation);
         } else {
             self.pending.push(Some(operation));
-            assert!(self.pending.len() <= PENDING_MAX as usize, "more than {PENDING_MAX} operations at once");
+            assert!(
+                self.pending.len() <= PENDING_MAX as usize,
+                "more than {PENDING_MAX} operations at once"
+            );
         }
     }
 
     /// Keeps the configurations in which a returning operation has taken effect. `false` when there are too many.
     fn complete(&mut self, at: usize, operation: usize) -> bool {
-        let bit = self.pending.iter().position(|known| *known == Some(operation)).expect("the operation was called");
+        let bit = self
+            .pending
+            .iter()
+            .position(|known| *known == Some(operation))
+            .expect("the operation was called");
         let (mut visited, mut after) = (Frontier::new(), Frontier::new());
         let mut queue: VecDeque<_> = self.frontier.configurations().collect();
         while let Some(current) = queue.pop_front() {
@@ -190,7 +219,8 @@ impl<'a, M: Model> Search<'a, M> {
                 continue;
             }
             for next in self.successors(&current) {
-                if M::rank(&next.state) <= self.rank_max_at(at, next.done) && visited.insert(&next) {
+                if M::rank(&next.state) <= self.rank_max_at(at, next.done) && visited.insert(&next)
+                {
                     queue.push_back(next);
                 }
             }
@@ -208,10 +238,15 @@ impl<'a, M: Model> Search<'a, M> {
             let state = M::step(&current.state, &operation.input, operation.output.as_ref())?;
             Some(Configuration { state, done: current.done | 1 << bit, used: current.used.clone() })
         });
-        let unknown = self.inputs.iter().enumerate().filter(|(class, _)| current.used[*class] < self.called[*class]);
+        let unknown = self
+            .inputs
+            .iter()
+            .enumerate()
+            .filter(|(class, _)| current.used[*class] < self.called[*class]);
         let unknown = unknown.filter_map(|(class, input)| {
             // one that changes nothing need not take effect
-            let state = M::step(&current.state, input, None).filter(|state| *state != current.state)?;
+            let state =
+                M::step(&current.state, input, None).filter(|state| *state != current.state)?;
             let mut used = current.used.clone();
             used[class] += 1;
             Some(Configuration { state, done: current.done, used })
@@ -222,7 +257,8 @@ impl<'a, M: Model> Search<'a, M> {
     /// The highest rank that allows the outputs of all pending and later operations.
     fn rank_max_at(&self, at: usize, done: u64) -> u64 {
         let left = (0..).zip(&self.pending).filter(|(bit, _)| done & (1u64 << bit) == 0);
-        let left = left.filter_map(|(_, operation)| Some(rank_max_of::<M>(&self.operations[(*operation)?])));
+        let left = left
+            .filter_map(|(_, operation)| Some(rank_max_of::<M>(&self.operations[(*operation)?])));
         left.min().unwrap_or(u64::MAX).min(self.rank_max[at])
     }
 }

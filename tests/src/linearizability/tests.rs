@@ -5,7 +5,10 @@ use std::collections::HashSet;
 
 use super::{
     model::{Model, Operation, OperationOf},
-    videos::{Input, Output, Title, VideoModel, VideoOperation, VideoState, forget_unseen_titles, revision_seen},
+    videos::{
+        Input, Output, Title, VideoModel, VideoOperation, VideoState, forget_unseen_titles,
+        revision_seen,
+    },
     violation::check,
 };
 use crate::random::Rng;
@@ -54,7 +57,8 @@ fn has_an_order<M: Model>(state: &M::State, operations: &[OperationOf<M>], done:
     if remaining().all(|at| operations[at].output.is_none()) {
         return true;
     }
-    let first_deadline = remaining().map(|at| operations[at].deadline()).min().expect("an operation remains");
+    let first_deadline =
+        remaining().map(|at| operations[at].deadline()).min().expect("an operation remains");
     remaining().filter(|at| operations[*at].called <= first_deadline).any(|at| {
         let next = M::step(state, &operations[at].input, operations[at].output.as_ref());
         next.is_some_and(|next| has_an_order::<M>(&next, operations, done | 1 << at))
@@ -62,7 +66,10 @@ fn has_an_order<M: Model>(state: &M::State, operations: &[OperationOf<M>], done:
 }
 
 /// A few operations with random times and outputs: some of these histories have an order, most have none.
-fn random_history<I, O>(rng: &mut Rng, mut draw: impl FnMut(&mut Rng) -> (I, O)) -> Vec<Operation<I, O>> {
+fn random_history<I, O>(
+    rng: &mut Rng,
+    mut draw: impl FnMut(&mut Rng) -> (I, O),
+) -> Vec<Operation<I, O>> {
     let count = 2 + rng.below(5);
     let span = 3 + rng.below(12);
     let mut operation = |client: u64| {
@@ -70,7 +77,13 @@ fn random_history<I, O>(rng: &mut Rng, mut draw: impl FnMut(&mut Rng) -> (I, O))
         let called = rng.below(span);
         let returned = called + rng.below(5);
         let output = (rng.below(4) > 0).then_some(output);
-        Operation { client: usize::try_from(client).expect("there are few clients"), input, output, called, returned }
+        Operation {
+            client: usize::try_from(client).expect("there are few clients"),
+            input,
+            output,
+            called,
+            returned,
+        }
     };
     (0..count).map(&mut operation).collect()
 }
@@ -90,7 +103,8 @@ fn the_result_is_the_same_as_by_trying_every_order() {
         with_an_order[0] += u32::from(expected);
         assert_eq!(check::<Register>(&0, &history).is_ok(), expected, "{history:#?}");
 
-        let (history, begin) = (random_history(&mut rng, random_video_operation), state(false, 0, 1));
+        let (history, begin) =
+            (random_history(&mut rng, random_video_operation), state(false, 0, 1));
         let expected = has_an_order::<VideoModel>(&begin, &history, 0);
         with_an_order[1] += u32::from(expected);
         assert_eq!(check::<VideoModel>(&begin, &history).is_ok(), expected, "{history:#?}");
@@ -100,7 +114,10 @@ fn the_result_is_the_same_as_by_trying_every_order() {
             assert_eq!(check::<VideoModel>(&begin, &forgotten).is_ok(), expected, "{history:#?}");
         }
     }
-    assert!(with_an_order.iter().all(|n| (2_000..38_000).contains(n)), "both results are tested: {with_an_order:?}");
+    assert!(
+        with_an_order.iter().all(|n| (2_000..38_000).contains(n)),
+        "both results are tested: {with_an_order:?}"
+    );
 }
 
 fn title(number: u64) -> Title {
@@ -178,10 +195,13 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         if let Input::CompareAndSet { revision, .. } = &mut operation.input {
             *revision = now.revision.saturating_sub(*revision / 2);
         }
-        let after = VideoModel::step(&now, &operation.input, None).expect("an unknown outcome is always possible");
-        let answers = [Output::Done(Some(after.revision).filter(|_| rng.below(2) == 0)), Output::Conflict];
+        let after = VideoModel::step(&now, &operation.input, None)
+            .expect("an unknown outcome is always possible");
+        let answers =
+            [Output::Done(Some(after.revision).filter(|_| rng.below(2) == 0)), Output::Conflict];
         let reads = [Output::Seen(now.clone()), without_revision(&now)];
-        let is_right = |output: &Output| VideoModel::step(&now, &operation.input, Some(output)).is_some();
+        let is_right =
+            |output: &Output| VideoModel::step(&now, &operation.input, Some(output)).is_some();
         let answer = match operation.input {
             Input::Read => reads.into_iter().nth(usize::from(rng.below(4) == 0)),
             _ => answers.into_iter().find(is_right),
@@ -211,7 +231,8 @@ fn atomic_histories_pass_however_many_answers_are_lost() {
 
 /// A read, and a state that is older than what another client had read before it.
 fn stale_read(history: &[VideoOperation], rng: &mut Rng) -> (usize, VideoState) {
-    let reads: Vec<_> = (0..history.len()).filter(|at| revision_seen(&history[*at]).is_some()).collect();
+    let reads: Vec<_> =
+        (0..history.len()).filter(|at| revision_seen(&history[*at]).is_some()).collect();
     loop {
         let (older, victim) = (reads[rng.index(reads.len())], reads[rng.index(reads.len())]);
         let known = reads.iter().filter(|at| history[**at].returned < history[victim].called);
@@ -250,7 +271,8 @@ fn assert_caught(history: &[VideoOperation], what: &str) {
 /// A revision that was read, neither one of the first nor the last.
 fn random_revision(history: &[VideoOperation], rng: &mut Rng) -> u64 {
     let last = history.iter().filter_map(revision_seen).max().expect("there are reads");
-    let seen: Vec<_> = history.iter().filter_map(revision_seen).filter(|seen| (3..last).contains(seen)).collect();
+    let seen: Vec<_> =
+        history.iter().filter_map(revision_seen).filter(|seen| (3..last).contains(seen)).collect();
     seen[rng.index(seen.len())]
 }
 
@@ -267,7 +289,8 @@ fn with_lost_change(history: &[VideoOperation], rng: &mut Rng) -> Vec<VideoOpera
 fn shift_revisions(history: &[VideoOperation], from: u64, by: i64) -> Vec<VideoOperation> {
     let mut history = history.to_vec();
     for operation in &mut history {
-        if let Some(Output::Seen(VideoState { revision, .. }) | Output::Done(Some(revision))) = &mut operation.output
+        if let Some(Output::Seen(VideoState { revision, .. }) | Output::Done(Some(revision))) =
+            &mut operation.output
             && *revision >= from
         {
             *revision = revision.checked_add_signed(by).expect("revisions stay positive");
@@ -278,7 +301,13 @@ fn shift_revisions(history: &[VideoOperation], from: u64, by: i64) -> Vec<VideoO
 
 #[test]
 fn a_violation_names_the_operations_without_an_order() {
-    let operation = |client, input, output, called, returned| Operation { client, input, output, called, returned };
+    let operation = |client, input, output, called, returned| Operation {
+        client,
+        input,
+        output,
+        called,
+        returned,
+    };
     let seen = |number, revision| Some(Output::Seen(state(false, number, revision)));
     let mut history = vec![
         operation(0, Input::Rename(title(1)), Some(Output::Done(Some(2))), 0, 10),

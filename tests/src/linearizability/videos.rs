@@ -87,7 +87,9 @@ impl Model for VideoModel {
     fn rank_max(input: &Input, output: &Output) -> u64 {
         match (input, output) {
             (Input::CompareAndSet { revision, .. }, Output::Done(_)) => *revision,
-            (_, Output::Done(Some(revision)) | Output::Seen(VideoState { revision, .. })) => *revision,
+            (_, Output::Done(Some(revision)) | Output::Seen(VideoState { revision, .. })) => {
+                *revision
+            }
             _ => u64::MAX,
         }
     }
@@ -113,7 +115,11 @@ fn with_trashed(state: &VideoState, trashed: bool) -> VideoState {
 fn renamed(state: &VideoState, title: &Title) -> VideoState {
     // two unseen titles are different
     let increment = u64::from(title.is_none() || state.title != *title);
-    VideoState { title: title.clone(), revision: state.revision + increment, trashed: state.trashed }
+    VideoState {
+        title: title.clone(),
+        revision: state.revision + increment,
+        trashed: state.trashed,
+    }
 }
 
 /// The revision that a read returned.
@@ -129,7 +135,9 @@ pub fn forget_unseen_titles(operations: &mut [VideoOperation]) {
     let seen: HashSet<Arc<str>> = operations
         .iter()
         .filter_map(|operation| match operation.output.as_ref()? {
-            Output::Seen(VideoState { title, .. }) | Output::SeenWithoutRevision { title, .. } => title.clone(),
+            Output::Seen(VideoState { title, .. }) | Output::SeenWithoutRevision { title, .. } => {
+                title.clone()
+            }
             _ => None,
         })
         .collect();

@@ -17,11 +17,16 @@ const WINDOW_MAX: usize = 1_000;
 ///
 /// # Panics
 /// When the search would take too much memory.
-pub fn check<M: Model>(initial: &M::State, operations: &[OperationOf<M>]) -> Result<(), Box<Violation<M>>> {
+pub fn check<M: Model>(
+    initial: &M::State,
+    operations: &[OperationOf<M>],
+) -> Result<(), Box<Violation<M>>> {
     match Search::<M>::new(initial, operations, CONFIGURATIONS_MAX).run() {
         Verdict::Ordered => Ok(()),
         Verdict::Stuck(stuck) => Err(Box::new(Violation::reduce(initial, operations, stuck))),
-        Verdict::Undecided => panic!("undecided: more than {CONFIGURATIONS_MAX} configurations are possible"),
+        Verdict::Undecided => {
+            panic!("undecided: more than {CONFIGURATIONS_MAX} configurations are possible")
+        }
     }
 }
 
@@ -38,7 +43,11 @@ pub struct Violation<M: Model> {
 
 impl<M: Model> Violation<M> {
     /// The smallest window around the point where the search ended.
-    pub(super) fn reduce(initial: &M::State, operations: &[OperationOf<M>], stuck: Stuck<M>) -> Self {
+    pub(super) fn reduce(
+        initial: &M::State,
+        operations: &[OperationOf<M>],
+        stuck: Stuck<M>,
+    ) -> Self {
         if let Some(pair) = find_older_state::<M>(operations) {
             return Self { from: initial.clone(), operations: pair.to_vec(), others: 0 };
         }
@@ -50,7 +59,11 @@ impl<M: Model> Violation<M> {
                 (from, window) = (certain.state, later);
             }
         }
-        let earlier: Vec<_> = window.iter().filter(|operation| operation.called <= failed.returned).cloned().collect();
+        let earlier: Vec<_> = window
+            .iter()
+            .filter(|operation| operation.called <= failed.returned)
+            .cloned()
+            .collect();
         if has_no_order::<M>(&from, &earlier) {
             window = earlier;
         }
@@ -119,12 +132,18 @@ fn reduce_window<M: Model>(
 }
 
 /// The operations that were not complete when the state was certain, without those that had taken effect.
-fn remaining_after<M: Model>(certain: &Certain<M>, operations: &[OperationOf<M>]) -> Vec<OperationOf<M>> {
-    let mut left: Vec<_> = operations.iter().filter(|operation| operation.deadline() > certain.at).cloned().collect();
+fn remaining_after<M: Model>(
+    certain: &Certain<M>,
+    operations: &[OperationOf<M>],
+) -> Vec<OperationOf<M>> {
+    let mut left: Vec<_> =
+        operations.iter().filter(|operation| operation.deadline() > certain.at).cloned().collect();
     left.sort_by_key(|operation| operation.called);
     for (input, times) in &certain.used {
         for _ in 0..*times {
-            let used = left.iter().position(|operation| operation.output.is_none() && operation.input == *input);
+            let used = left
+                .iter()
+                .position(|operation| operation.output.is_none() && operation.input == *input);
             used.map(|used| left.remove(used));
         }
     }
@@ -135,7 +154,10 @@ impl<M: Model> fmt::Display for Violation<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "no order explains these operations, beginning with {:?}:", self.from)?;
         for operation in &self.operations {
-            let returned = operation.output.as_ref().map_or("?".to_owned(), |_| operation.returned.to_string());
+            let returned = operation
+                .output
+                .as_ref()
+                .map_or("?".to_owned(), |_| operation.returned.to_string());
             write!(f, "  [{:>10} {returned:>10}] client {}  ", operation.called, operation.client)?;
             match &operation.output {
                 Some(output) => writeln!(f, "{:?} -> {output:?}", operation.input)?,
@@ -144,7 +166,10 @@ impl<M: Model> fmt::Display for Violation<M> {
         }
         match self.others {
             0 => Ok(()),
-            others => writeln!(f, "  and {others} concurrent changes of unknown outcome do not explain them either"),
+            others => writeln!(
+                f,
+                "  and {others} concurrent changes of unknown outcome do not explain them either"
+            ),
         }
     }
 }

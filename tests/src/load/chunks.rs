@@ -42,7 +42,12 @@ impl Chunk {
             1 => 1 + rng.below(100),
             _ => 1 + rng.below(256 << 10),
         };
-        let chunk = Self { asset: ASSETS + rng.below(3), seed: rng.next_u64(), bytes, sha256: String::new() };
+        let chunk = Self {
+            asset: ASSETS + rng.below(3),
+            seed: rng.next_u64(),
+            bytes,
+            sha256: String::new(),
+        };
         Self { sha256: sha256_of(&chunk.content()), ..chunk }
     }
 
@@ -92,7 +97,10 @@ impl ChunkLoad {
             match self.known(rng) {
                 Some(known) => {
                     if let Some(status) = put(addr, &known, is_stopped) {
-                        assert_eq!(status, 200, "an acknowledged chunk was created again: {known:?}");
+                        assert_eq!(
+                            status, 200,
+                            "an acknowledged chunk was created again: {known:?}"
+                        );
                     }
                 }
                 None => {
@@ -118,10 +126,15 @@ impl ChunkLoad {
     pub fn check(&self, addr: &str) {
         let chunks = self.chunks().clone();
         for chunk in chunks {
-            let answer = http::get(addr, &chunk.path()).unwrap_or_else(|| panic!("no answer for {chunk:?}"));
+            let answer =
+                http::get(addr, &chunk.path()).unwrap_or_else(|| panic!("no answer for {chunk:?}"));
             let text = || String::from_utf8_lossy(&answer.body);
             assert_eq!(answer.status, 200, "an acknowledged chunk is lost: {chunk:?}: {}", text());
-            assert_eq!(sha256_of(&answer.body), chunk.sha256, "an acknowledged chunk has changed: {chunk:?}");
+            assert_eq!(
+                sha256_of(&answer.body),
+                chunk.sha256,
+                "an acknowledged chunk has changed: {chunk:?}"
+            );
         }
     }
 }
@@ -134,7 +147,9 @@ fn put(addr: &str, chunk: &Chunk, is_stopped: &AtomicBool) -> Option<u16> {
             Ok(answer) if matches!(answer.status, 200 | 201) => return Some(answer.status),
             // the node stops or is overloaded, and has not stored the chunk
             Ok(answer) if answer.status == 503 => thread::sleep(PAUSE),
-            Ok(answer) => panic!("{chunk:?}: {} {}", answer.status, String::from_utf8_lossy(&answer.body)),
+            Ok(answer) => {
+                panic!("{chunk:?}: {} {}", answer.status, String::from_utf8_lossy(&answer.body))
+            }
             Err(error) => {
                 assert_ne!(error.kind(), io::ErrorKind::WouldBlock, "the node hangs: {chunk:?}");
                 thread::sleep(PAUSE);

@@ -50,7 +50,10 @@ impl ClientLoad {
     }
 
     fn add(&self, video: Video, changes_before: usize) {
-        self.videos.lock().unwrap_or_else(PoisonError::into_inner).push(LoadedVideo { video, changes_before });
+        self.videos
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push(LoadedVideo { video, changes_before });
     }
 
     /// Every video that is acknowledged.

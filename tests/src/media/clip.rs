@@ -33,38 +33,86 @@ const TINY_VIDEO: &str = "testsrc2=size=64x64:rate=6";
 const NOISE: &str = "testsrc2=size=640x360:rate=24,noise=alls=60:allf=t";
 const SOUND: &str = "sine=frequency=330:sample_rate=48000";
 const OTHER_SOUND: &str = "sine=frequency=550:sample_rate=44100";
-const H264: &[&str] = &["-c:v", "libx264", "-preset", "ultrafast", "-g", "48", "-pix_fmt", "yuv420p"];
+const H264: &[&str] =
+    &["-c:v", "libx264", "-preset", "ultrafast", "-g", "48", "-pix_fmt", "yuv420p"];
 const AAC: &[&str] = &["-c:a", "aac", "-ac", "2"];
-const SUBTITLES: &str =
-    "1\n00:00:00,500 --> 00:00:01,500\nHallo, \"Welt\"\n\n2\n00:00:02,000 --> 00:00:03,500\nzwei & drei\n";
+const SUBTITLES: &str = "1\n00:00:00,500 --> 00:00:01,500\nHallo, \"Welt\"\n\n2\n00:00:02,000 --> 00:00:03,500\nzwei & drei\n";
 
 impl Clip {
     /// The file's extension and ffmpeg's arguments without the output; `{subtitles}` stands for a subtitle file.
     fn recipe(self) -> (&'static str, Vec<&'static str>) {
         let encode = |video, seconds, more: &[&'static str]| {
-            let inputs = vec!["-f", "lavfi", "-i", video, "-f", "lavfi", "-i", SOUND, "-t", seconds];
+            let inputs =
+                vec!["-f", "lavfi", "-i", video, "-f", "lavfi", "-i", SOUND, "-t", seconds];
             [inputs, H264.to_vec(), AAC.to_vec(), more.to_vec()].concat()
         };
         match self {
             Self::Short => ("mp4", encode(VIDEO, "2", &[])),
             Self::Standard => ("mp4", encode(VIDEO, "12", &[])),
-            Self::Heavy => ("mp4", encode(NOISE, "8", &["-b:v", "24M", "-maxrate", "24M", "-bufsize", "24M"])),
+            Self::Heavy => {
+                ("mp4", encode(NOISE, "8", &["-b:v", "24M", "-maxrate", "24M", "-bufsize", "24M"]))
+            }
             Self::Bilingual => {
-                let inputs = ["-f", "lavfi", "-i", VIDEO, "-f", "lavfi", "-i", SOUND, "-f", "lavfi", "-i", OTHER_SOUND];
-                let maps =
-                    ["-i", "{subtitles}", "-t", "4", "-map", "0", "-map", "1", "-map", "2", "-map", "3", "-map", "3"];
-                let languages = ["-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=deu"];
-                let more = ["-metadata:s:s:0", "language=eng", "-metadata:s:s:1", "language=deu", "-c:s", "srt"];
+                let inputs = [
+                    "-f",
+                    "lavfi",
+                    "-i",
+                    VIDEO,
+                    "-f",
+                    "lavfi",
+                    "-i",
+                    SOUND,
+                    "-f",
+                    "lavfi",
+                    "-i",
+                    OTHER_SOUND,
+                ];
+                let maps = [
+                    "-i",
+                    "{subtitles}",
+                    "-t",
+                    "4",
+                    "-map",
+                    "0",
+                    "-map",
+                    "1",
+                    "-map",
+                    "2",
+                    "-map",
+                    "3",
+                    "-map",
+                    "3",
+                ];
+                let languages =
+                    ["-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=deu"];
+                let more = [
+                    "-metadata:s:s:0",
+                    "language=eng",
+                    "-metadata:s:s:1",
+                    "language=deu",
+                    "-c:s",
+                    "srt",
+                ];
                 ("mkv", [&inputs[..], &maps, &languages, &more, H264, AAC].concat())
             }
             Self::Old => {
                 let inputs = ["-f", "lavfi", "-i", VIDEO, "-f", "lavfi", "-i", SOUND, "-t", "3"];
-                ("avi", [&inputs[..], &["-c:v", "mpeg4", "-q:v", "5", "-c:a", "libmp3lame", "-ac", "2"]].concat())
+                (
+                    "avi",
+                    [
+                        &inputs[..],
+                        &["-c:v", "mpeg4", "-q:v", "5", "-c:a", "libmp3lame", "-ac", "2"],
+                    ]
+                    .concat(),
+                )
             }
             Self::Tiny => {
-                let inputs =
-                    ["-f", "lavfi", "-i", TINY_VIDEO, "-f", "lavfi", "-i", SOUND, "-t", "12", "-c:v", "libx264"];
-                let small = ["-preset", "ultrafast", "-crf", "35", "-g", "12", "-pix_fmt", "yuv420p"];
+                let inputs = [
+                    "-f", "lavfi", "-i", TINY_VIDEO, "-f", "lavfi", "-i", SOUND, "-t", "12",
+                    "-c:v", "libx264",
+                ];
+                let small =
+                    ["-preset", "ultrafast", "-crf", "35", "-g", "12", "-pix_fmt", "yuv420p"];
                 ("mp4", [&inputs[..], &small, AAC, &["-b:a", "32k"]].concat())
             }
             Self::Song => ("m4a", [&["-f", "lavfi", "-i", SOUND, "-t", "3"], AAC].concat()),
@@ -107,9 +155,14 @@ fn generate(args: &[&str], path: &Path) {
     let subtitles = path.with_extension("srt");
     fs::write(&subtitles, SUBTITLES).expect("the subtitles are written");
     let subtitles = subtitles.to_str().expect("the path is UTF-8").to_owned();
-    let partial =
-        path.with_file_name(format!("{own}-{}", path.file_name().expect("the path has a name").to_string_lossy()));
-    let args: Vec<_> = args.iter().map(|arg| if *arg == "{subtitles}" { subtitles.as_str() } else { arg }).collect();
+    let partial = path.with_file_name(format!(
+        "{own}-{}",
+        path.file_name().expect("the path has a name").to_string_lossy()
+    ));
+    let args: Vec<_> = args
+        .iter()
+        .map(|arg| if *arg == "{subtitles}" { subtitles.as_str() } else { arg })
+        .collect();
     ffmpeg(&[&args[..], &[partial.to_str().expect("the path is UTF-8")]].concat());
     fs::rename(&partial, path).expect("the clip is renamed");
     fs::remove_file(&subtitles).expect("the subtitles are removed");

@@ -12,7 +12,8 @@ const MALFORMED: &str = "malformed";
 
 /// The collection's folder, if there is one.
 pub(super) fn find() -> Option<PathBuf> {
-    let folder = std::env::var_os("VS_MEDIA").map_or_else(|| repo::root().join(DEFAULT), PathBuf::from);
+    let folder =
+        std::env::var_os("VS_MEDIA").map_or_else(|| repo::root().join(DEFAULT), PathBuf::from);
     folder.is_dir().then_some(folder)
 }
 
@@ -33,11 +34,14 @@ pub fn files(collection: &Path, is_malformed: bool) -> Vec<PathBuf> {
     for folder in std::fs::read_dir(collection).expect("the collection is readable").flatten() {
         let is_selected = (folder.file_name() == MALFORMED) == is_malformed;
         if is_selected && folder.path().is_dir() {
-            let entries = std::fs::read_dir(folder.path()).expect("the folder is readable").flatten();
+            let entries =
+                std::fs::read_dir(folder.path()).expect("the folder is readable").flatten();
             files.extend(entries.map(|entry| entry.path()).filter(|path| path.is_file()));
         }
     }
-    files.retain(|file| file.extension().is_none_or(|extension| extension != "md" && extension != "sh"));
+    files.retain(|file| {
+        file.extension().is_none_or(|extension| extension != "md" && extension != "sh")
+    });
     files.sort();
     files
 }

@@ -19,13 +19,20 @@ use crate::{
 pub fn folder() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {
-        let of_collection =
-            collection::find().map(|folder| folder.join("everyday/make.sh")).filter(|script| script.exists());
-        let scripts: Vec<_> =
-            of_collection.into_iter().chain([repo::root().join("tests/fixtures/everyday.sh")]).collect();
-        let recipe: Vec<_> =
-            scripts.iter().flat_map(|script| fs::read(script).expect("the script is readable")).collect();
-        let folder = build_dir().with_file_name("tmp").join(format!("everyday-{}", &sha256_of(&recipe)[..12]));
+        let of_collection = collection::find()
+            .map(|folder| folder.join("everyday/make.sh"))
+            .filter(|script| script.exists());
+        let scripts: Vec<_> = of_collection
+            .into_iter()
+            .chain([repo::root().join("tests/fixtures/everyday.sh")])
+            .collect();
+        let recipe: Vec<_> = scripts
+            .iter()
+            .flat_map(|script| fs::read(script).expect("the script is readable"))
+            .collect();
+        let folder = build_dir()
+            .with_file_name("tmp")
+            .join(format!("everyday-{}", &sha256_of(&recipe)[..12]));
 
         let _claim = Claim::wait_for("everyday files");
         if !folder.exists() {

@@ -34,14 +34,26 @@ pub fn ffmpeg(args: &[&str]) {
 #[must_use]
 #[track_caller]
 pub fn streams(path: &Path) -> Vec<Value> {
-    let output = run(bare("ffprobe").args(["-v", "quiet", "-print_format", "json", "-show_streams"]).arg(path)).ok();
+    let output = run(bare("ffprobe")
+        .args(["-v", "quiet", "-print_format", "json", "-show_streams"])
+        .arg(path))
+    .ok();
     output.json()["streams"].as_array().expect("streams are a list").clone()
 }
 
 /// When each frame of a file's first stream is shown, in seconds and in order.
 #[must_use]
 pub fn frame_times(path: &Path) -> Vec<f64> {
-    let args = ["-v", "quiet", "-select_streams", "0", "-show_entries", "packet=pts_time", "-of", "default=nw=1:nk=1"];
+    let args = [
+        "-v",
+        "quiet",
+        "-select_streams",
+        "0",
+        "-show_entries",
+        "packet=pts_time",
+        "-of",
+        "default=nw=1:nk=1",
+    ];
     let mut times: Vec<f64> =
         run(bare("ffprobe").args(args).arg(path)).ok().out().lines().flat_map(str::parse).collect();
     times.sort_by(f64::total_cmp);
@@ -51,17 +63,25 @@ pub fn frame_times(path: &Path) -> Vec<f64> {
 /// Requires that the index of a track names each of its `moof` boxes, with the time of a frame. Returns the index.
 #[track_caller]
 pub fn assert_indexed(tools: &Tools, id: &str, track: &str) -> Vec<Value> {
-    let (index, file) = (tools.items(&["show", id, "--fragments", track]), tools.download_track(id, track));
+    let (index, file) =
+        (tools.items(&["show", id, "--fragments", track]), tools.download_track(id, track));
     let (bytes, times) = (std::fs::read(&file).expect("the track is readable"), frame_times(&file));
-    let boxes =
-        std::iter::successors(Some(0), |at| Some(at + u32::from_be_bytes(*bytes[*at..].first_chunk()?) as usize));
+    let boxes = std::iter::successors(Some(0), |at| {
+        Some(at + u32::from_be_bytes(*bytes[*at..].first_chunk()?) as usize)
+    });
     let moofs: Vec<_> = boxes.filter(|at| bytes.get(at + 4..at + 8) == Some(b"moof")).collect();
     assert_eq!(index.len(), moofs.len(), "{index:?}");
     for (fragment, at) in index.iter().zip(&moofs) {
-        let first = index.iter().position(|other| other["segment"] == fragment["segment"]).expect("it finds itself");
+        let first = index
+            .iter()
+            .position(|other| other["segment"] == fragment["segment"])
+            .expect("it finds itself");
         assert_eq!(fragment["offset"], at - moofs[first]);
         let time = fragment["time_us"].as_f64().expect("the time is a number") / 1e6;
-        assert!(times.iter().any(|frame| (frame.max(0.0) - time).abs() < 0.001), "no frame at {fragment}");
+        assert!(
+            times.iter().any(|frame| (frame.max(0.0) - time).abs() < 0.001),
+            "no frame at {fragment}"
+        );
     }
     index
 }
@@ -78,7 +98,10 @@ pub fn decode(path: &Path, stream: usize, kind: &str) -> Decoded {
         count(
             &mut command,
             |bytes| {
-                bytes.split(|byte| *byte == b'\n').filter(|line| !line.is_empty() && line[0] != b'#').count() as u64
+                bytes
+                    .split(|byte| *byte == b'\n')
+                    .filter(|line| !line.is_empty() && line[0] != b'#')
+                    .count() as u64
             },
             true,
         )
@@ -96,15 +119,19 @@ pub fn decode(path: &Path, stream: usize, kind: &str) -> Decoded {
 pub fn subtitle(path: &Path, stream: usize) -> String {
     let mut command = bare("ffmpeg");
     command.args(["-nostdin", "-v", "error", "-i"]).arg(path);
-    run(command.args(["-map", &format!("0:{stream}"), "-c:s", "webvtt", "-f", "webvtt", "pipe:1"])).ok().out()
+    run(command.args(["-map", &format!("0:{stream}"), "-c:s", "webvtt", "-f", "webvtt", "pipe:1"]))
+        .ok()
+        .out()
 }
 
 /// Runs a command and sums up what `measure` returns for its output, which it gets in whole lines if `by_line`.
 fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -> Decoded {
     let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = child.expect("ffmpeg starts");
-    let (mut stdout, mut stderr) =
-        (child.stdout.take().expect("the stream is a pipe"), child.stderr.take().expect("the stream is a pipe"));
+    let (mut stdout, mut stderr) = (
+        child.stdout.take().expect("the stream is a pipe"),
+        child.stderr.take().expect("the stream is a pipe"),
+    );
     let messages = std::thread::spawn(move || {
         let mut messages = Vec::new();
         let _ = stderr.read_to_end(&mut messages);
@@ -123,7 +150,11 @@ fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -
     }
     let status = child.wait().expect("ffmpeg ends");
     let messages = messages.join().expect("the reader does not panic");
-    Decoded { code: crate::program::code_of(status), count, messages: messages.lines().filter_map(normalize).collect() }
+    Decoded {
+        code: crate::program::code_of(status),
+        count,
+        messages: messages.lines().filter_map(normalize).collect(),
+    }
 }
 
 /// A message without its source and numbers: `[aac @ 0x55] Number 7 of x` and `[mov @ 0x66] Number 9 of x` are the

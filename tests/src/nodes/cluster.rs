@@ -49,7 +49,8 @@ impl Cluster {
     #[must_use]
     pub fn start_with(nodes: usize, settings: &[&str], prepare: impl Fn(usize, &mut Node)) -> Self {
         let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-        let settings = settings.iter().chain(&TRACED).map(|setting| (*setting).to_owned()).collect();
+        let settings =
+            settings.iter().chain(&TRACED).map(|setting| (*setting).to_owned()).collect();
         let mut cluster = Self { nodes: Vec::new(), links: Vec::new(), settings, root };
         (0..nodes).for_each(|_| cluster.start_node(&prepare));
         cluster.await_voters();
@@ -72,11 +73,16 @@ impl Cluster {
 
     fn start_node(&mut self, prepare: &impl Fn(usize, &mut Node)) {
         let (at, link) = (self.size(), Link::new());
-        let first_start =
-            if at == 0 { FirstStart::Bootstrap } else { FirstStart::Join(self.links[0].addr().to_owned()) };
+        let first_start = if at == 0 {
+            FirstStart::Bootstrap
+        } else {
+            FirstStart::Join(self.links[0].addr().to_owned())
+        };
         let advertise = format!("node.advertise={}", link.addr());
-        let settings: Vec<_> = self.settings.iter().chain([&advertise]).map(String::as_str).collect();
-        let mut node = Node::new(self.root.path().join(format!("n{}", at + 1)), first_start, &settings);
+        let settings: Vec<_> =
+            self.settings.iter().chain([&advertise]).map(String::as_str).collect();
+        let mut node =
+            Node::new(self.root.path().join(format!("n{}", at + 1)), first_start, &settings);
         prepare(at, &mut node);
         node.start_at(ip(at), |addr| link.set_target(addr));
         self.nodes.push(node);
@@ -150,7 +156,8 @@ impl Cluster {
     #[must_use]
     pub fn id(&self, at: usize, asked: usize) -> Option<String> {
         let list = self.list_nodes(asked)?;
-        let is_current = |row: &&Value| row["addr"] == self.advertised_addr(at) && row["state"] != "out";
+        let is_current =
+            |row: &&Value| row["addr"] == self.advertised_addr(at) && row["state"] != "out";
         Some(list.iter().rfind(is_current)?["id"].as_str()?.to_owned())
     }
 
@@ -184,8 +191,12 @@ impl Cluster {
     pub fn leader(&self) -> Option<usize> {
         let started: Vec<_> = (0..self.size()).filter(|at| self.nodes[*at].is_started()).collect();
         let statuses: Vec<_> = thread::scope(|scope| {
-            let requests: Vec<_> = started.iter().map(|at| scope.spawn(|| self.status(*at))).collect();
-            requests.into_iter().filter_map(|status| status.join().expect("no request panics")).collect()
+            let requests: Vec<_> =
+                started.iter().map(|at| scope.spawn(|| self.status(*at))).collect();
+            requests
+                .into_iter()
+                .filter_map(|status| status.join().expect("no request panics"))
+                .collect()
         });
         let leader = |status: &Value| Some((status["term"].as_u64()?, self.leader_of(status)?));
         let (_, leader) = statuses.iter().filter_map(leader).max()?;
@@ -217,9 +228,12 @@ impl Cluster {
         for at in 0..self.size() {
             wait_for(&format!("node {at} to know {voters} active voters"), || {
                 let status = self.status(at)?;
-                let is_active = |member: &&Value| matches!(member["state"].as_str(), Some("leader" | "follower"));
+                let is_active = |member: &&Value| {
+                    matches!(member["state"].as_str(), Some("leader" | "follower"))
+                };
                 let active = status["members"].as_array()?.iter().filter(is_active).count();
-                (status["voters"] == voters && active == voters && !status["leader"].is_null()).then_some(())
+                (status["voters"] == voters && active == voters && !status["leader"].is_null())
+                    .then_some(())
             });
         }
     }
@@ -273,7 +287,9 @@ impl Cluster {
 
     /// Cuts these nodes off from those, in both directions.
     fn partition(&self, these: &[usize], those: &[usize], how: Cut) {
-        for (this, that) in these.iter().flat_map(|this| those.iter().map(move |that| (*this, *that))) {
+        for (this, that) in
+            these.iter().flat_map(|this| those.iter().map(move |that| (*this, *that)))
+        {
             self.links[this].cut(ip(that).into(), how);
             self.links[that].cut(ip(this).into(), how);
         }
@@ -290,7 +306,8 @@ impl Cluster {
     /// When a line cannot be parsed.
     fn traces(&self) -> Vec<Trace> {
         let read = |(at, node): (usize, &Node)| {
-            raft_trace::read(&format!("node {at}"), &node.log()).unwrap_or_else(|error| panic!("{error}"))
+            raft_trace::read(&format!("node {at}"), &node.log())
+                .unwrap_or_else(|error| panic!("{error}"))
         };
         self.nodes.iter().enumerate().flat_map(read).collect()
     }
@@ -306,8 +323,9 @@ impl Cluster {
     pub fn assert_raft_safety(&mut self) {
         self.nodes.iter_mut().filter(|node| node.is_started()).for_each(Node::assert_alive);
         let traces = self.traces();
-        let count =
-            |is: fn(&Event) -> bool| traces.iter().flat_map(|trace| &trace.events).filter(|event| is(event)).count();
+        let count = |is: fn(&Event) -> bool| {
+            traces.iter().flat_map(|trace| &trace.events).filter(|event| is(event)).count()
+        };
         let counts = [
             count(|event| matches!(event, Event::Lead { .. })),
             count(|event| matches!(event, Event::Append { .. })),

@@ -52,14 +52,18 @@ impl Dev {
             command.env("HOME", &home).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
             let mut child = command.spawn().expect("vsd starts");
             let mut line = String::new();
-            let _ = BufReader::new(child.stdout.take().expect("standard output is a pipe")).read_line(&mut line);
+            let _ = BufReader::new(child.stdout.take().expect("standard output is a pipe"))
+                .read_line(&mut line);
             if let Some(addr) = line.strip_prefix("ready ") {
                 let tools = Tools::new(&home, addr.trim().to_owned());
                 return Self { child, tools, root };
             }
             let _ = child.wait();
         }
-        panic!("vsd dev does not start: {}", fs::read_to_string(root.path().join("log")).unwrap_or_default());
+        panic!(
+            "vsd dev does not start: {}",
+            fs::read_to_string(root.path().join("log")).unwrap_or_default()
+        );
     }
 
     /// The client programs with its first node as endpoint.

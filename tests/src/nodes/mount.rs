@@ -15,7 +15,9 @@ impl Mount {
     #[must_use]
     pub fn new(at: &Path, size: &str) -> Option<Self> {
         let mut command = program::bare("mount");
-        let output = program::run(command.args(["-t", "tmpfs", "-o", &format!("size={size}"), "tmpfs"]).arg(at));
+        let output = program::run(
+            command.args(["-t", "tmpfs", "-o", &format!("size={size}"), "tmpfs"]).arg(at),
+        );
         if output.code != 0 {
             eprintln!("skipped: mounting is not allowed ({})", output.err.trim());
             return None;
@@ -26,7 +28,8 @@ impl Mount {
     /// Mounts a new btrfs in a file beside the folder; `None` without `mkfs.btrfs` or where mounting is not allowed.
     #[must_use]
     pub fn btrfs(at: &Path, size: &str) -> Option<Self> {
-        let script = r#"truncate -s "$1" "$0.img" && mkfs.btrfs -q "$0.img" && mount -o loop "$0.img" "$0""#;
+        let script =
+            r#"truncate -s "$1" "$0.img" && mkfs.btrfs -q "$0.img" && mount -o loop "$0.img" "$0""#;
         let output = program::run(program::bare("sh").args(["-c", script]).arg(at).arg(size));
         if output.code != 0 {
             eprintln!("skipped: btrfs cannot be mounted ({})", output.err.trim());

@@ -66,7 +66,8 @@ impl Node {
     #[must_use]
     pub fn start(settings: &[&str]) -> Self {
         let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-        let mut node = Self::in_folder(root.path().to_owned(), Some(root), FirstStart::Bootstrap, settings);
+        let mut node =
+            Self::in_folder(root.path().to_owned(), Some(root), FirstStart::Bootstrap, settings);
         node.start_at(Ipv4Addr::LOCALHOST, |_| ());
         node
     }
@@ -94,7 +95,12 @@ impl Node {
         node
     }
 
-    fn in_folder(folder: PathBuf, root: Option<TempDir>, first_start: FirstStart, settings: &[&str]) -> Self {
+    fn in_folder(
+        folder: PathBuf,
+        root: Option<TempDir>,
+        first_start: FirstStart,
+        settings: &[&str],
+    ) -> Self {
         for part in ["home", "tmp", "work"] {
             fs::create_dir_all(folder.join(part)).expect("the folder is created");
         }
@@ -144,7 +150,9 @@ impl Node {
     /// Removes every chunk of a stopped node, as when a new disk replaces a lost one.
     pub fn delete_chunks(&self) {
         let folder = self.data_dir().join("chunks");
-        fs::remove_dir_all(&folder).and_then(|()| fs::create_dir(&folder)).expect("the folder is emptied");
+        fs::remove_dir_all(&folder)
+            .and_then(|()| fs::create_dir(&folder))
+            .expect("the folder is emptied");
         fs::write(folder.join("dir.new"), "").expect("the folder is marked as new");
     }
 
@@ -160,7 +168,8 @@ impl Node {
 
     /// Whether its roles allow it to vote.
     pub(super) fn keeps_metadata(&self) -> bool {
-        let mut roles = self.settings.iter().filter_map(|setting| setting.strip_prefix("node.roles="));
+        let mut roles =
+            self.settings.iter().filter_map(|setting| setting.strip_prefix("node.roles="));
         roles.next_back().is_none_or(|roles| roles.contains("metadata"))
     }
 
@@ -227,7 +236,11 @@ impl Node {
     pub fn vsd_command(&self, args: &[&str]) -> Command {
         let mut line = self.wrapper.iter().map(PathBuf::from).chain([self.program.clone()]);
         let mut command = program::bare(line.next().expect("the line has a program"));
-        command.args(line).args(args).args(["--listen", self.addr(), "--data-dir"]).arg(self.data_dir());
+        command
+            .args(line)
+            .args(args)
+            .args(["--listen", self.addr(), "--data-dir"])
+            .arg(self.data_dir());
         command.env("XDG_STATE_HOME", self.folder.join("home/state"));
         command.args(self.settings.iter().flat_map(|setting| ["--set", setting]));
         command.env("HOME", self.folder.join("home")).env("TMPDIR", self.folder.join("tmp"));
@@ -252,7 +265,9 @@ impl Node {
         let child = self.child.as_mut().expect("the node was started");
         wait_for("the node to be ready", || match child.try_wait() {
             Ok(Some(_)) => Some(false),
-            _ => http::get(&addr, "/readyz").is_some_and(|answer| answer.status == 200).then_some(true),
+            _ => http::get(&addr, "/readyz")
+                .is_some_and(|answer| answer.status == 200)
+                .then_some(true),
         })
     }
 

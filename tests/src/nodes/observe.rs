@@ -18,7 +18,10 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 /// What `vsctl cluster status --stale` prints; `None` without an answer.
 pub(super) fn cluster_status(tools: &Tools) -> Option<Value> {
     if tools.is_logged_in() {
-        return ask_vsctl(tools, &["cluster", "status", "--timeout", &format!("{}s", STATUS_TIMEOUT.as_secs())]);
+        return ask_vsctl(
+            tools,
+            &["cluster", "status", "--timeout", &format!("{}s", STATUS_TIMEOUT.as_secs())],
+        );
     }
 
     let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
@@ -48,7 +51,10 @@ fn ask<T>(
         call(client).await.ok().map(tonic::Response::into_inner)
     };
 
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("the runtime starts");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("the runtime starts");
     runtime.block_on(async { tokio::time::timeout(limit, answer).await.ok().flatten() })
 }
 

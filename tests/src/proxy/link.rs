@@ -95,7 +95,9 @@ mod tests {
             for mut stream in listener.incoming().flatten() {
                 thread::spawn(move || {
                     let mut byte = [0];
-                    while matches!(stream.read(&mut byte), Ok(1)) && stream.write_all(&byte).is_ok() {}
+                    while matches!(stream.read(&mut byte), Ok(1)) && stream.write_all(&byte).is_ok()
+                    {
+                    }
                 });
             }
         });
@@ -110,7 +112,10 @@ mod tests {
             socket.bind(SocketAddr::new(from.into(), 0))?;
             socket.connect(to).await?.into_std()
         };
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("the runtime starts");
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .expect("the runtime starts");
         let stream = runtime.block_on(connecting).expect("it connects");
         stream.set_nonblocking(false).expect("the socket option exists");
         stream.set_read_timeout(Some(FROZEN_FOR)).expect("the socket option exists");

@@ -56,7 +56,11 @@ impl<P: Policy> TcpProxy<P> {
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a port is free");
         let addr = listener.local_addr().expect("the port is bound").to_string();
         listener.set_nonblocking(true).expect("the socket option exists");
-        let shared = Arc::new(Shared { policy, target: Mutex::default(), is_closed: AtomicBool::new(false) });
+        let shared = Arc::new(Shared {
+            policy,
+            target: Mutex::default(),
+            is_closed: AtomicBool::new(false),
+        });
         let proxy = Self { addr, shared: shared.clone() };
         thread::spawn(move || {
             while !shared.is_closed() {
@@ -104,7 +108,8 @@ impl<P: Policy> Shared<P> {
         }
         let target = self.target.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let Ok(node) = TcpStream::connect(target) else { return };
-        let _ = client.set_nonblocking(false).and(client.set_nodelay(true)).and(node.set_nodelay(true));
+        let _ =
+            client.set_nonblocking(false).and(client.set_nodelay(true)).and(node.set_nodelay(true));
         let (client, node) = (Arc::new(client), Arc::new(node));
         let answers = (self.clone(), node.clone(), client.clone());
         thread::spawn(move || {
@@ -128,7 +133,11 @@ impl<P: Policy> Shared<P> {
             let read = match from.read(&mut buffer) {
                 Ok(0) => break,
                 Ok(read) => read,
-                Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => continue,
+                Err(error)
+                    if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) =>
+                {
+                    continue;
+                }
                 Err(_) => break,
             };
             let piece = &buffer[..read];

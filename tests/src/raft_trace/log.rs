@@ -59,7 +59,9 @@ impl Log {
                 self.has_unknown_end &= Some(from) > self.last().map(|last| last + 1);
                 self.entries.split_off(&from);
             }
-            Event::Purge { term, index } | Event::Install { term, index, .. } => self.purge(term, index),
+            Event::Purge { term, index } | Event::Install { term, index, .. } => {
+                self.purge(term, index)
+            }
             Event::Lead { .. } | Event::Apply { .. } => {}
         }
     }

@@ -21,7 +21,10 @@ pub fn violations(traces: &[Trace]) -> Vec<String> {
         ("state machine safety", state_machine_safety),
     ];
     let named = |(name, property): Property| {
-        property(traces).into_iter().map(|violation| format!("{name}: {violation}")).collect::<Vec<_>>()
+        property(traces)
+            .into_iter()
+            .map(|violation| format!("{name}: {violation}"))
+            .collect::<Vec<_>>()
     };
     properties.into_iter().flat_map(named).collect()
 }
@@ -72,7 +75,9 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
                             ));
                         }
                         None if log.overwrites(*index) => {
-                            found.push(format!("{node} leads term {led} and overwrites {index} in term {term}"));
+                            found.push(format!(
+                                "{node} leads term {led} and overwrites {index} in term {term}"
+                            ));
                         }
                         _ => {}
                     }
@@ -105,13 +110,18 @@ pub(super) fn log_matching(traces: &[Trace]) -> Vec<String> {
                     LogEntry::Missing | LogEntry::Unknown => None,
                 });
                 let node = trace.node.as_str();
-                let (crc_there, before_there, there) = known.entry((*index, *term)).or_insert((*crc, before, node));
+                let (crc_there, before_there, there) =
+                    known.entry((*index, *term)).or_insert((*crc, before, node));
                 if crc_there != crc {
-                    found.push(format!("entry {index} of term {term} differs on {there} and {node}"));
+                    found.push(format!(
+                        "entry {index} of term {term} differs on {there} and {node}"
+                    ));
                 }
                 match (&before_there, before) {
                     (Some(one), Some(other)) if differ(*one, other) => {
-                        found.push(format!("the entry before {index} of term {term} differs on {there} and {node}"));
+                        found.push(format!(
+                            "the entry before {index} of term {term} differs on {there} and {node}"
+                        ));
                     }
                     (None, Some(_)) => *before_there = before,
                     _ => {}
@@ -146,13 +156,17 @@ pub(super) fn leader_completeness(traces: &[Trace]) -> Vec<String> {
             if let Event::Lead { term } = event
                 && let Some(until) = committed.range(..*term).map(|(_, index)| *index).max()
             {
-                let missing = terms.range(..=until).find(|(index, committed)| match log.at(**index) {
-                    LogEntry::Entry(entry) => entry.term != **committed,
-                    LogEntry::Missing => true,
-                    LogEntry::Unknown => false,
-                });
+                let missing =
+                    terms.range(..=until).find(|(index, committed)| match log.at(**index) {
+                        LogEntry::Entry(entry) => entry.term != **committed,
+                        LogEntry::Missing => true,
+                        LogEntry::Unknown => false,
+                    });
                 found.extend(missing.map(|(index, committed)| {
-                    format!("{} leads term {term} without entry {index} of term {committed}", trace.node)
+                    format!(
+                        "{} leads term {term} without entry {index} of term {committed}",
+                        trace.node
+                    )
                 }));
             }
             log.apply(event);
@@ -172,16 +186,23 @@ fn committed(traces: &[Trace]) -> BTreeMap<u64, u64> {
         let mut last_led = 0;
         for event in &trace.events {
             match event {
-                Event::Append { term, .. } if *term > last_led && leaders.get(term) == Some(&trace.node.as_str()) => {
+                Event::Append { term, .. }
+                    if *term > last_led && leaders.get(term) == Some(&trace.node.as_str()) =>
+                {
                     match led_term {
-                        Some((led, applied)) if led == *term => committed.extend(applied.map(|index| (*term, index))),
+                        Some((led, applied)) if led == *term => {
+                            committed.extend(applied.map(|index| (*term, index)))
+                        }
                         _ => led_term = Some((*term, None)),
                     }
                 }
                 Event::Apply { index, .. } => {
                     led_term = led_term.map(|(led, applied)| (led, applied.max(Some(*index))));
                 }
-                Event::Start | Event::Append { .. } | Event::Truncate { .. } | Event::Install { .. } => {
+                Event::Start
+                | Event::Append { .. }
+                | Event::Truncate { .. }
+                | Event::Install { .. } => {
                     last_led = led_term.take().map_or(last_led, |(led, _)| led.max(last_led));
                 }
                 Event::Lead { .. } | Event::Purge { .. } => {}
@@ -202,7 +223,9 @@ pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
         let (mut log, mut last) = (Log::default(), None);
         for event in &trace.events {
             let node = trace.node.as_str();
-            if let Event::Apply { term, index, chain } | Event::Install { term, index, chain } = event {
+            if let Event::Apply { term, index, chain } | Event::Install { term, index, chain } =
+                event
+            {
                 let there = *known.entry(*index).or_insert((*term, chain, node));
                 if (there.0, there.1) != (*term, chain.as_str()) {
                     let (term_there, _, there) = there;
@@ -217,7 +240,9 @@ pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
                         found.push(format!("{node} applies {index} after {}", last.unwrap_or(0)));
                     }
                     if matches!(log.at(*index), LogEntry::Entry(entry) if entry.term != *term) {
-                        found.push(format!("{node} applies {index} of term {term}, which is not in its log"));
+                        found.push(format!(
+                            "{node} applies {index} of term {term}, which is not in its log"
+                        ));
                     }
                     last = Some(*index);
                 }

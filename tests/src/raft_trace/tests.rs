@@ -37,11 +37,31 @@ fn trace(node: &str, events: &[&[Event]]) -> Trace {
 /// restart, the second one hands over, and the third node gets a snapshot.
 fn valid_traces() -> Vec<Trace> {
     let first = [append(1, 0), append(1, 1), append(1, 2)];
-    let one = [&[lead(1)], &first[..], &[apply(1, 0), apply(1, 1), append(1, 3), append(1, 4)]].concat();
-    let one_later = [truncate(3), append(2, 3), append(2, 4), apply(1, 0), apply(1, 1), apply(1, 2), apply(2, 3)];
-    let two = [&first[..], &[lead(2), append(2, 3), apply(1, 0), apply(1, 1), append(2, 4), apply(1, 2)]].concat();
-    let two_later = [apply(2, 3), append(2, 5), append(3, 6), purge(2, 3), apply(2, 4), apply(2, 5)];
-    let three = [append(1, 0), install(2, 4), append(2, 5), lead(3), append(3, 6), apply(2, 5), apply(3, 6)];
+    let one =
+        [&[lead(1)], &first[..], &[apply(1, 0), apply(1, 1), append(1, 3), append(1, 4)]].concat();
+    let one_later = [
+        truncate(3),
+        append(2, 3),
+        append(2, 4),
+        apply(1, 0),
+        apply(1, 1),
+        apply(1, 2),
+        apply(2, 3),
+    ];
+    let two =
+        [&first[..], &[lead(2), append(2, 3), apply(1, 0), apply(1, 1), append(2, 4), apply(1, 2)]]
+            .concat();
+    let two_later =
+        [apply(2, 3), append(2, 5), append(3, 6), purge(2, 3), apply(2, 4), apply(2, 5)];
+    let three = [
+        append(1, 0),
+        install(2, 4),
+        append(2, 5),
+        lead(3),
+        append(3, 6),
+        apply(2, 5),
+        apply(3, 6),
+    ];
     let one_at_last = [append(2, 5), append(3, 6), apply(2, 4), apply(2, 5), apply(3, 6)];
     vec![
         trace("n1", &[&one, &[Event::Start], &one_later, &one_at_last]),
@@ -59,7 +79,11 @@ fn found(node: usize, at: usize, events: &[Event]) -> Vec<String> {
 }
 
 fn position(node: usize, event: &Event) -> usize {
-    valid_traces()[node].events.iter().position(|there| there == event).expect("the trace has the event")
+    valid_traces()[node]
+        .events
+        .iter()
+        .position(|there| there == event)
+        .expect("the trace has the event")
 }
 
 #[track_caller]
@@ -84,7 +108,10 @@ fn a_correct_cluster_has_no_violations() {
 #[test]
 fn two_leaders_of_a_term_are_found() {
     assert_only("election safety", &found(2, 3, &[lead(2)]));
-    assert!(found(1, position(1, &append(2, 5)), &[lead(2)]).is_empty(), "the same leader again is no violation");
+    assert!(
+        found(1, position(1, &append(2, 5)), &[lead(2)]).is_empty(),
+        "the same leader again is no violation"
+    );
 }
 
 #[test]
@@ -108,7 +135,10 @@ fn logs_that_differ_before_an_equal_entry_are_found() {
     // a different entry before an equal one
     traces[0].events[at] = append(1, 3);
     let found = violations(&traces);
-    assert!(found.iter().any(|what| what.starts_with("log matching: the entry before 4")), "{found:#?}");
+    assert!(
+        found.iter().any(|what| what.starts_with("log matching: the entry before 4")),
+        "{found:#?}"
+    );
 }
 
 #[test]
@@ -119,7 +149,9 @@ fn a_leader_without_a_committed_entry_is_found() {
     traces[1].events.splice(at - 2..at, []);
     let found = violations(&traces);
     assert!(
-        found.iter().any(|what| what == "leader completeness: n2 leads term 2 without entry 1 of term 1"),
+        found
+            .iter()
+            .any(|what| what == "leader completeness: n2 leads term 2 without entry 1 of term 1"),
         "{found:#?}"
     );
     let mut traces = valid_traces();
@@ -147,7 +179,8 @@ fn state_machines_that_differ_are_found() {
 
 #[test]
 fn a_log_is_read_over_kills_and_new_data_directories() {
-    let line = |fields: &str| format!("{{\"level\":\"TRACE\",\"target\":\"vsd::raft_trace\",{fields}}}\n");
+    let line =
+        |fields: &str| format!("{{\"level\":\"TRACE\",\"target\":\"vsd::raft_trace\",{fields}}}\n");
     let log = [
         "\n--- vsd starts as a new node\n{\"level\":\"WARN\",\"target\":\"vsd\",\"message\":\"slow\"}\n",
         &line("\"message\":\"append\",\"term\":1,\"leader\":2,\"index\":2,\"crc\":3"),
@@ -163,15 +196,22 @@ fn a_log_is_read_over_kills_and_new_data_directories() {
     let (first, chain) = (leader_term(1, 2), "12".to_owned());
     let append = Event::Append { term: first, index: 2, crc: 3 };
     let applied = Event::Apply { term: first, index: 2, chain: chain.clone() };
-    let events = [Event::Start, append, applied, Event::Start, lead(leader_term(4, 3)), truncate(5)];
+    let events =
+        [Event::Start, append, applied, Event::Start, lead(leader_term(4, 3)), truncate(5)];
     assert_eq!(traces[0].events, events);
     let installed = Event::Install { term: first, index: 2, chain };
     assert_eq!(traces[1].events, [Event::Start, installed, purge(first, 2)]);
     assert_eq!((traces[0].node.as_str(), traces[1].node.as_str()), ("n1", "n1, data directory 2"));
-    for wrong in
-        ["\"message\":\"lead\"", "\"message\":\"append\",\"term\":1,\"leader\":2,\"index\":2", "\"message\":\"vote\""]
-    {
-        let log = format!("--- vsd starts\n{}{}", line(wrong), line("\"message\":\"lead\",\"term\":4,\"leader\":3"));
+    for wrong in [
+        "\"message\":\"lead\"",
+        "\"message\":\"append\",\"term\":1,\"leader\":2,\"index\":2",
+        "\"message\":\"vote\"",
+    ] {
+        let log = format!(
+            "--- vsd starts\n{}{}",
+            line(wrong),
+            line("\"message\":\"lead\",\"term\":4,\"leader\":3")
+        );
         assert!(read("n1", &log).is_err(), "{wrong}");
     }
 }

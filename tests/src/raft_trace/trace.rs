@@ -61,7 +61,8 @@ pub fn read(node: &str, log: &str) -> Result<Vec<Trace>, String> {
             traces.last_mut().expect("the first start creates a trace").events.push(Event::Start);
         } else if line.contains(TARGET) {
             // a kill may cut the last line short
-            let is_last = lines.peek().is_none_or(|next| next.is_empty() || next.starts_with(STARTED));
+            let is_last =
+                lines.peek().is_none_or(|next| next.is_empty() || next.starts_with(STARTED));
             let trace = traces.last_mut().ok_or("a line before the first start")?;
             match event(line) {
                 Some(event) => trace.events.push(event),
@@ -93,10 +94,13 @@ fn event(line: &str) -> Option<Event> {
 #[must_use]
 pub fn leader_terms(traces: &[Trace]) -> Vec<(u64, &str)> {
     let of_trace = |trace: &'_ Trace| {
-        let term = |event: &Event| if let Event::Lead { term } = event { Some(*term) } else { None };
+        let term =
+            |event: &Event| if let Event::Lead { term } = event { Some(*term) } else { None };
         trace.events.iter().filter_map(term).collect::<Vec<_>>()
     };
-    let terms = traces.iter().flat_map(|trace| of_trace(trace).into_iter().map(|term| (term, trace.node.as_str())));
+    let terms = traces
+        .iter()
+        .flat_map(|trace| of_trace(trace).into_iter().map(|term| (term, trace.node.as_str())));
     let mut terms: Vec<_> = terms.collect();
     terms.sort_unstable();
     terms.dedup();

@@ -16,7 +16,9 @@ const RECORD_HEADER_BYTES: u64 = 128;
 /// A metric's sum over these nodes.
 #[must_use]
 pub fn sum_metric(cluster: &Cluster, nodes: &[usize], metric: &str) -> f64 {
-    let of_node = |at: &usize| *cluster.node(*at).metrics().get(metric).unwrap_or_else(|| panic!("no {metric}"));
+    let of_node = |at: &usize| {
+        *cluster.node(*at).metrics().get(metric).unwrap_or_else(|| panic!("no {metric}"))
+    };
     nodes.iter().map(of_node).sum()
 }
 

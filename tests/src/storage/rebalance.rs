@@ -50,8 +50,9 @@ pub fn plan_layout(tools: &Tools, flags: &[&str]) -> Value {
 pub fn moved_bytes(cluster: &Cluster) -> u64 {
     let running = cluster.all().into_iter().filter(|at| cluster.node(*at).is_started());
     let metrics = running.flat_map(|at| cluster.node(at).metrics());
-    let is_move =
-        |name: &str| name.starts_with("vsd_moved_bytes_total{") && MOVES.iter().any(|label| name.contains(label));
+    let is_move = |name: &str| {
+        name.starts_with("vsd_moved_bytes_total{") && MOVES.iter().any(|label| name.contains(label))
+    };
     metrics.filter(|(name, _)| is_move(name)).map(|(_, bytes)| bytes as u64).sum()
 }
 
@@ -59,7 +60,8 @@ pub fn moved_bytes(cluster: &Cluster) -> u64 {
 pub fn await_rebalanced(tools: &Tools, epoch: u64) {
     poll_slowly("every chunk to be where the layout places it", || {
         let status = rebalance_status(tools)?;
-        let is_current = status["epoch"].as_u64() >= Some(epoch) && status["oldest_epoch"] == status["epoch"];
+        let is_current =
+            status["epoch"].as_u64() >= Some(epoch) && status["oldest_epoch"] == status["epoch"];
         (is_current && status["assets_behind"] == 0).then_some(())
     });
 }
@@ -89,7 +91,9 @@ pub fn chunk_groups(tools: &Tools, video: &str) -> Vec<ChunkGroup> {
         let mut groups = Vec::new();
         for track in &manifest.tracks {
             for no in 0..u32::try_from(track.parts.len()).ok()? {
-                groups.extend(manifest.part(track, no).await.ok()?.groups(manifest.asset, manifest.scheme));
+                groups.extend(
+                    manifest.part(track, no).await.ok()?.groups(manifest.asset, manifest.scheme),
+                );
             }
         }
         Some(groups)
@@ -100,8 +104,10 @@ pub fn chunk_groups(tools: &Tools, video: &str) -> Vec<ChunkGroup> {
 #[must_use]
 pub fn bytes_to_move(groups: &[ChunkGroup], from: &Layout, to: &Layout) -> u64 {
     let of_group = |group: &ChunkGroup| {
-        let old: HashSet<(NodeId, _)> = group.replica_locations(from).map(|(node, chunk)| (node, chunk.hash)).collect();
-        let new = group.replica_locations(to).filter(|(node, chunk)| !old.contains(&(*node, chunk.hash)));
+        let old: HashSet<(NodeId, _)> =
+            group.replica_locations(from).map(|(node, chunk)| (node, chunk.hash)).collect();
+        let new =
+            group.replica_locations(to).filter(|(node, chunk)| !old.contains(&(*node, chunk.hash)));
         new.map(|(_, chunk)| u64::from(chunk.bytes)).sum::<u64>()
     };
     groups.iter().map(of_group).sum()
@@ -110,7 +116,10 @@ pub fn bytes_to_move(groups: &[ChunkGroup], from: &Layout, to: &Layout) -> u64 {
 /// Repeats a call until it succeeds.
 fn call<T>(tools: &Tools, mut request: impl AsyncFnMut(Client) -> Option<T>) -> T {
     let endpoints: Vec<_> = tools.endpoint().split(',').map(str::to_owned).collect();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("the runtime starts");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("the runtime starts");
     wait_for("an answer", || {
         runtime.block_on(async { request(Client::connect(&endpoints, DEADLINE).await.ok()?).await })
     })

@@ -26,6 +26,7 @@ pub fn await_repair_idle(tools: &Tools) {
         let status = repair_status(tools)?;
         let is_healthy = ["chunks_degraded", "chunks_missing"].iter().all(|key| status[key] == 0);
         let has_checked = status["chunks_healthy"].as_u64() > Some(0);
-        (status["state"] == "idle" && is_healthy && has_checked && status["waiting"] == json!([])).then_some(())
+        (status["state"] == "idle" && is_healthy && has_checked && status["waiting"] == json!([]))
+            .then_some(())
     });
 }

@@ -47,7 +47,11 @@ impl Video {
     pub fn store_when_available(tools: &Tools, path: &Path) -> Self {
         let output = retry_unavailable(|| tools.try_upload(path, &[])).ok();
         let report = output.json_lines().pop().expect("there is a line for the file");
-        Self::load(tools, report["video_id"].as_str().expect("the video has an id").to_owned(), path)
+        Self::load(
+            tools,
+            report["video_id"].as_str().expect("the video has an id").to_owned(),
+            path,
+        )
     }
 
     /// The video with this id, which was uploaded from this file.
@@ -79,7 +83,11 @@ impl Video {
     pub fn assert_plays(&self, tools: &Tools, flags: &[&str]) {
         let report = self.path.with_extension("report");
         let path = report.to_str().expect("the path is UTF-8");
-        let play = || tools.vsplay(&[&[&self.id, "--headless", "--no-clock", "--report", path], flags].concat());
+        let play = || {
+            tools.vsplay(
+                &[&[&self.id, "--headless", "--no-clock", "--report", path], flags].concat(),
+            )
+        };
         let _ = retry_unavailable(play).ok();
         self.assert_played(&report);
     }
@@ -94,7 +102,11 @@ impl Video {
         for track in played {
             let stored = self.tracks.iter().find(|stored| stored["name"] == track["name"]);
             let stored = stored.unwrap_or_else(|| panic!("the video has no such track: {track}"));
-            assert_eq!((&track["sha256"], &track["bytes"]), (&stored["sha256"], &stored["bytes"]), "{report}");
+            assert_eq!(
+                (&track["sha256"], &track["bytes"]),
+                (&stored["sha256"], &stored["bytes"]),
+                "{report}"
+            );
         }
     }
 
@@ -123,8 +135,18 @@ impl Video {
 /// Uploads a generated video of about so many bytes, a different one for each number.
 #[must_use]
 #[track_caller]
-pub fn generate(cluster: &Cluster, tools: &Tools, number: u64, bytes: u64, flags: &[&str]) -> Video {
-    Video::store(tools, &repeated_numbered(Clip::Standard, bytes, number, &cluster.work_dir()), flags)
+pub fn generate(
+    cluster: &Cluster,
+    tools: &Tools,
+    number: u64,
+    bytes: u64,
+    flags: &[&str],
+) -> Video {
+    Video::store(
+        tools,
+        &repeated_numbered(Clip::Standard, bytes, number, &cluster.work_dir()),
+        flags,
+    )
 }
 
 /// Data chunks of all tracks in the output of `vsctl show`.
@@ -149,7 +171,8 @@ fn find_problem(tools: &Tools, id: &str) -> Option<String> {
     }
     let shown = output.json();
     let (redundancy, chunks) = (&shown["redundancy"], data_chunks(&shown));
-    let is_healthy = redundancy["healthy"] == chunks && PROBLEMS.iter().all(|key| redundancy[key] == 0);
+    let is_healthy =
+        redundancy["healthy"] == chunks && PROBLEMS.iter().all(|key| redundancy[key] == 0);
     (!is_healthy).then(|| format!("{id} of {chunks} chunks: {redundancy}"))
 }
 
@@ -161,5 +184,7 @@ pub fn await_healthy(tools: &Tools, videos: &[&Video]) {
 
 /// Waits until each of these videos is healthy or, by `is_stored`, purged.
 pub fn await_ids_healthy(tools: &Tools, ids: &[String], is_stored: impl Fn(&str) -> bool) {
-    poll_none_slowly(|| ids.iter().filter(|id| is_stored(id)).filter_map(|id| find_problem(tools, id)).collect());
+    poll_none_slowly(|| {
+        ids.iter().filter(|id| is_stored(id)).filter_map(|id| find_problem(tools, id)).collect()
+    });
 }

@@ -21,8 +21,9 @@ use vs_tests::{
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
     let old = programs_named_by("VS_OLD_PROGRAMS");
-    let mut cluster =
-        Cluster::start_with(3, &["metadata.snapshot_entries=100"], |_, node| node.set_program(old.join("vsd")));
+    let mut cluster = Cluster::start_with(3, &["metadata.snapshot_entries=100"], |_, node| {
+        node.set_program(old.join("vsd"))
+    });
     let upgrade = |cluster: &mut Cluster, at: usize| {
         cluster.terminate(at);
         cluster.node_mut(at).set_program(program::path("vsd"));
@@ -30,7 +31,11 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
         cluster.await_voters();
     };
     let old_vsctl = |cluster: &Cluster, at: usize, line: &str| {
-        cluster.tools(at).shell(&format!("{} -e {} {line}", old.join("vsctl").display(), cluster.node(at).addr()))
+        cluster.tools(at).shell(&format!(
+            "{} -e {} {line}",
+            old.join("vsctl").display(),
+            cluster.node(at).addr()
+        ))
     };
     let mut videos = Vec::new();
     let mut store = |cluster: &Cluster, at: usize| {
@@ -60,7 +65,11 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
     upgrade(&mut cluster, 1);
     cluster.tools(0).vsctl(&["status"]).ok().says(&["n3 runs an older vsd"]);
     cluster.terminate(1);
-    cluster.node(1).vsd(&["rejoin", cluster.advertised_addr(0)]).fails(13, "VS-E1301").says(&["n3 runs an older vsd"]);
+    cluster
+        .node(1)
+        .vsd(&["rejoin", cluster.advertised_addr(0)])
+        .fails(13, "VS-E1301")
+        .says(&["n3 runs an older vsd"]);
     cluster.restart(1);
     store(&cluster, 2);
 
@@ -68,7 +77,9 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
     upgrade(&mut cluster, late);
     store(&cluster, late);
     let newest_first: String = videos.iter().rev().map(|video| format!("{}\n", video.id)).collect();
-    poll_slowly("the index by age", || (cluster.tools(2).vsctl(&["ls", "-q"]).out() == newest_first).then_some(()));
+    poll_slowly("the index by age", || {
+        (cluster.tools(2).vsctl(&["ls", "-q"]).out() == newest_first).then_some(())
+    });
     await_healthy(cluster.tools(0), &videos.iter().collect::<Vec<_>>());
     videos.iter().for_each(|video| video.assert_downloads(cluster.tools(1), &[]));
     cluster.assert_replicas_agree();
@@ -90,7 +101,9 @@ fn previous_vsd() -> PathBuf {
 
 /// The folder of an earlier build.
 fn programs_named_by(variable: &str) -> PathBuf {
-    std::env::var_os(variable).unwrap_or_else(|| panic!("{variable} names no earlier build; run `make mixed`")).into()
+    std::env::var_os(variable)
+        .unwrap_or_else(|| panic!("{variable} names no earlier build; run `make mixed`"))
+        .into()
 }
 
 /// Restarts a node with another build.
@@ -104,7 +117,8 @@ fn switch(cluster: &mut Cluster, at: usize, vsd: &Path) {
 /// Waits for this cluster version and these versions of the nodes, and returns the status.
 #[track_caller]
 fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
-    let nodes: Value = nodes.iter().zip(1..).map(|(version, nth)| (format!("n{nth}"), json!(version))).collect();
+    let nodes: Value =
+        nodes.iter().zip(1..).map(|(version, nth)| (format!("n{nth}"), json!(version))).collect();
     poll_slowly(&format!("the versions {cluster} and {nodes}"), || {
         let output = tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]);
         (output.code == 0)
@@ -130,13 +144,17 @@ fn assert_no_way_back(cluster: &mut Cluster, at: usize, old: &Path) {
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished() {
     let old = previous_vsd();
-    let (new, mut cluster) =
-        (program::path("vsd"), Cluster::start_with(3, &[], |_, node| node.set_program(old.clone())));
+    let (new, mut cluster) = (
+        program::path("vsd"),
+        Cluster::start_with(3, &[], |_, node| node.set_program(old.clone())),
+    );
     let (tools, work_dir) = (cluster.any_node(), cluster.work_dir());
-    let store = |number| Video::store_when_available(&tools, &numbered(Clip::Short, number, &work_dir));
+    let store =
+        |number| Video::store_when_available(&tools, &numbered(Clip::Short, number, &work_dir));
     let film = Video::store(&tools, &numbered(Clip::Standard, 0, &work_dir), &[]);
     await_healthy(&tools, &[&film]);
-    let (is_stopped, reads, mut videos) = (AtomicBool::new(false), AtomicU64::new(0), vec![film.clone()]);
+    let (is_stopped, reads, mut videos) =
+        (AtomicBool::new(false), AtomicU64::new(0), vec![film.clone()]);
     thread::scope(|scope| {
         let _stop = StopOnDrop(&is_stopped);
         let reader = [scope.spawn(repeat(&is_stopped, &reads, |_| {
@@ -146,8 +164,14 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
         assert_eq!(await_versions(&upgraded, 7, &[8, 7, 7])["raised_at"], Value::Null);
-        upgraded.vsctl(&["cluster", "upgrade", "status"]).ok().says(&["upgrade n2 n3", "possible until"]);
-        upgraded.vsctl(&["cluster", "upgrade", "finish", "--yes"]).fails(6, "VS-E0601").says(&["older vsd"]);
+        upgraded
+            .vsctl(&["cluster", "upgrade", "status"])
+            .ok()
+            .says(&["upgrade n2 n3", "possible until"]);
+        upgraded
+            .vsctl(&["cluster", "upgrade", "finish", "--yes"])
+            .fails(6, "VS-E0601")
+            .says(&["older vsd"]);
         upgraded.vsctl(&["doctor"]).says(&["upgrade the older nodes"]);
         videos.push(store(1));
 
@@ -156,7 +180,8 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
-        for line in ["backup create b", "doctor --fix", "cluster snapshot", "rename @last Renamed"] {
+        for line in ["backup create b", "doctor --fix", "cluster snapshot", "rename @last Renamed"]
+        {
             tools.vsctl(&line.split(' ').collect::<Vec<_>>());
         }
         await_progress(&[&reads], &reader);
@@ -189,9 +214,15 @@ fn the_way_back_ends_after_the_delay() {
     cluster.terminate(0);
     // for this build only: the release before refuses a key that it does not know
     let delayed = cluster.work_dir().join("delayed-vsd");
-    let script =
-        format!("#!/bin/sh\nexec '{}' \"$@\" --set metadata.upgrade_delay=2s\n", program::path("vsd").display());
-    let _ = program::run_with(program::bare("install").arg("/dev/stdin").arg(&delayed), script.as_bytes()).ok();
+    let script = format!(
+        "#!/bin/sh\nexec '{}' \"$@\" --set metadata.upgrade_delay=2s\n",
+        program::path("vsd").display()
+    );
+    let _ = program::run_with(
+        program::bare("install").arg("/dev/stdin").arg(&delayed),
+        script.as_bytes(),
+    )
+    .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
     assert_eq!(await_versions(cluster.tools(0), 8, &[8])["can_go_back"], false);

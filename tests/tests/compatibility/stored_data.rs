@@ -25,7 +25,8 @@ use vs_tests::{
 const ADDRESSES: &str = "addresses of the stored clusters";
 
 fn fixtures() -> Vec<PathBuf> {
-    let fixtures = fs::read_dir(repo::root().join("tests/fixtures")).expect("the folder is readable");
+    let fixtures =
+        fs::read_dir(repo::root().join("tests/fixtures")).expect("the folder is readable");
     let fixtures: Vec<_> = fixtures
         .map(|entry| entry.expect("the entry is readable").path())
         .filter(|path| path.join("five-nodes.tar.gz").exists())
@@ -39,7 +40,9 @@ fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
     eprintln!("{name} of {}", fixture.display());
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let archive = fixture.join(name).with_extension("tar.gz");
-    let _ = program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
+    let _ =
+        program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path()))
+            .ok();
     let expected = fs::read(fixture.join("expected.json")).expect("the file is readable");
     let expected: Value = serde_json::from_slice(&expected).expect("it is JSON");
     (stored, expected[name].clone())
@@ -47,8 +50,12 @@ fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
 
 /// The nodes of a stored cluster, not started yet; `None` when one of their addresses is in use.
 fn nodes(stored: &TempDir, expected: &Value) -> Option<Vec<Node>> {
-    let addrs: Vec<_> =
-        expected["nodes"].as_object().expect("nodes are an object").iter().map(|(id, addr)| (id, text(addr))).collect();
+    let addrs: Vec<_> = expected["nodes"]
+        .as_object()
+        .expect("nodes are an object")
+        .iter()
+        .map(|(id, addr)| (id, text(addr)))
+        .collect();
     if let Some((_, taken)) = addrs.iter().find(|(_, addr)| TcpListener::bind(addr).is_err()) {
         eprintln!("skipped: {taken} is in use");
         return None;
@@ -95,7 +102,9 @@ fn with_keys_of(shown: &Value, expected: &Value) -> Value {
     match (shown, expected) {
         (Value::Object(shown), Value::Object(expected)) => expected
             .iter()
-            .filter_map(|(key, expected)| Some((key.clone(), with_keys_of(shown.get(key)?, expected))))
+            .filter_map(|(key, expected)| {
+                Some((key.clone(), with_keys_of(shown.get(key)?, expected)))
+            })
             .collect(),
         (Value::Array(shown), Value::Array(expected)) => {
             let item = |(at, item): (usize, &Value)| {
@@ -114,13 +123,17 @@ fn assert_shows(tools: &Tools, expected: &Value) {
         let listed = tools.ls(&["--filter", &format!("status={status}")]);
         let listed: BTreeSet<_> = listed.iter().map(|video| text(&video["id"])).collect();
         let videos = videos(expected, status);
-        assert_eq!(listed, videos.iter().map(|video| text(&video["shown"]["id"])).collect::<BTreeSet<_>>());
+        assert_eq!(
+            listed,
+            videos.iter().map(|video| text(&video["shown"]["id"])).collect::<BTreeSet<_>>()
+        );
         for shown in videos.iter().map(|video| &video["shown"]) {
             assert_eq!(with_keys_of(&tools.show(text(&shown["id"])), shown), *shown);
         }
     }
     for setting in items(&expected["settings"]) {
-        let shown = tools.vsctl(&["settings", "get", text(&setting["name"]), "-o", "json"]).ok().json();
+        let shown =
+            tools.vsctl(&["settings", "get", text(&setting["name"]), "-o", "json"]).ok().json();
         assert_eq!(with_keys_of(&shown, setting), *setting);
     }
 }
@@ -140,11 +153,14 @@ fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
 #[track_caller]
 fn await_indexed(tools: &Tools, expected: &Value) {
     for id in videos(expected, "ready").iter().map(|video| text(&video["shown"]["id"])) {
-        for track in
-            items(&tools.show(id)["tracks"]).iter().filter(|track| track["kind"] == "video" || track["kind"] == "audio")
+        for track in items(&tools.show(id)["tracks"])
+            .iter()
+            .filter(|track| track["kind"] == "video" || track["kind"] == "audio")
         {
             let name = text(&track["name"]);
-            poll_slowly("the index", || (tools.vsctl(&["show", id, "--fragments", name]).code == 0).then_some(()));
+            poll_slowly("the index", || {
+                (tools.vsctl(&["show", id, "--fragments", name]).code == 0).then_some(())
+            });
             assert_indexed(tools, id, name);
         }
     }
@@ -161,7 +177,8 @@ fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<S
     }
     let another = Video::store(tools, &numbered(Clip::Short, 1, work_dir), &[]);
     another.assert_reads(tools);
-    let stored = items(&expected["videos"]).iter().map(|video| text(&video["shown"]["id"]).to_owned());
+    let stored =
+        items(&expected["videos"]).iter().map(|video| text(&video["shown"]["id"]).to_owned());
     stored.chain([another.id]).collect()
 }
 
@@ -217,7 +234,9 @@ fn a_stored_metadata_snapshot_can_be_loaded() {
         let Some(nodes) = nodes(&stored, &expected) else { continue };
         let file = stored.path().join("snapshot");
         let file = file.to_str().expect("the path is UTF-8");
-        let info = program::run(program::bare(program::path("vsd")).args(["snapshot", "info", file, "--json"]));
+        let info = program::run(
+            program::bare(program::path("vsd")).args(["snapshot", "info", file, "--json"]),
+        );
         assert_eq!(with_keys_of(&info.ok().json(), &expected["snapshot"]), expected["snapshot"]);
 
         // it replaces the first node, without the others

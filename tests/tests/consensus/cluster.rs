@@ -29,7 +29,8 @@ fn rename(tools: &Tools, id: &str, title: &str) -> Output {
 
 fn title(tools: &Tools, id: &str) -> Option<String> {
     let output = tools.vsctl(&["show", "-o", "json", id]);
-    (output.code == 0).then(|| output.json()["title"].as_str().expect("the title is text").to_owned())
+    (output.code == 0)
+        .then(|| output.json()["title"].as_str().expect("the title is text").to_owned())
 }
 
 #[track_caller]
@@ -44,9 +45,15 @@ fn assert_downloads(tools: &Tools, id: &str, flags: &[&str], to: &Path, hash: &s
 fn assert_read_only(tools: &Tools, id: &str, title: &str) {
     let listed = tools.vsctl(&["ls", "--stale", "-o", "json"]).ok();
     assert!(listed.out().contains(id), "{listed}");
-    assert!(listed.err.contains("stale") && listed.err.contains("ago"), "it shows the age: {listed}");
-    let commands: [&[&str]; 3] =
-        [&["video", "edit", id, "--title", title], &["video", "edit", id, "--tag", "x"], &["show", id]];
+    assert!(
+        listed.err.contains("stale") && listed.err.contains("ago"),
+        "it shows the age: {listed}"
+    );
+    let commands: [&[&str]; 3] = [
+        &["video", "edit", id, "--title", title],
+        &["video", "edit", id, "--tag", "x"],
+        &["show", id],
+    ];
     for args in commands {
         let began = Instant::now();
         let output = tools.vsctl(args);
@@ -66,13 +73,17 @@ fn a_minority_serves_stale_reads_and_refuses_changes_until_it_is_healed() {
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &["--title", "Before"]).id;
     let leader = cluster.await_leader();
-    for (round, (away, cut)) in [(leader, Cut::Silent), (leader, Cut::Refused)].into_iter().enumerate() {
+    for (round, (away, cut)) in
+        [(leader, Cut::Silent), (leader, Cut::Refused)].into_iter().enumerate()
+    {
         let others = cluster.others(away);
         cluster.isolate(away, cut);
         let majority = cluster.tools(cluster.await_leader_among(&others));
         let title_now = format!("By the majority, round {round}");
         // on a busy machine there may be another election
-        wait_for("the majority to accept a change", || (rename(majority, &id, &title_now).code == 0).then_some(()));
+        wait_for("the majority to accept a change", || {
+            (rename(majority, &id, &title_now).code == 0).then_some(())
+        });
         assert_read_only(cluster.tools(away), &id, "By the minority");
         let copy = cluster.work_dir().join("copy.mp4");
         assert_downloads(cluster.tools(away), &id, &["--stale"], &copy, &sha256(&file));
@@ -116,7 +127,8 @@ fn one_of_three_nodes_is_read_only_until_another_one_returns() {
     let dead = cluster.others(survivor);
     cluster.kill_all(&dead);
     wait_for("the node to refuse changes", || {
-        (rename(cluster.tools(survivor), &id, "Without a quorum").error_code()? == "VS-E0701").then_some(())
+        (rename(cluster.tools(survivor), &id, "Without a quorum").error_code()? == "VS-E0701")
+            .then_some(())
     });
     assert_read_only(cluster.tools(survivor), &id, "Without a quorum");
     // it also starts without the others
@@ -124,7 +136,13 @@ fn one_of_three_nodes_is_read_only_until_another_one_returns() {
     cluster.restart(survivor);
     assert_read_only(cluster.tools(survivor), &id, "Still without a quorum");
     let copy = cluster.work_dir().join("copy.mp4");
-    assert_downloads(cluster.tools(survivor), &id, &["--stale"], &copy, &sha256(&Clip::Short.path()));
+    assert_downloads(
+        cluster.tools(survivor),
+        &id,
+        &["--stale"],
+        &copy,
+        &sha256(&Clip::Short.path()),
+    );
     cluster.restart(dead[0]);
     let _ = cluster.await_leader();
     wait_for("a change to be accepted", || {
@@ -217,7 +235,8 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
     let replaced = cluster.others(leader)[0];
     let at_address = |cluster: &Cluster, state: Option<&str>| {
         let matches = |node: &&Value| {
-            node["addr"] == cluster.advertised_addr(replaced) && state.is_none_or(|state| node["state"] == state)
+            node["addr"] == cluster.advertised_addr(replaced)
+                && state.is_none_or(|state| node["state"] == state)
         };
         let rows = cluster.list_nodes(leader).unwrap_or_default();
         rows.iter().filter(matches).map(|node| node["id"].clone()).collect::<Vec<_>>()
@@ -248,7 +267,10 @@ fn a_node_of_another_cluster_is_refused() {
     other_cluster.set_first_start(FirstStart::Join(cluster.advertised_addr(0).to_owned()));
     let output = program::run(&mut other_cluster.command());
     assert!(matches!(output.code, 3 | 6), "{output}");
-    assert!(output.err.contains("belongs to") && output.err.contains("cluster"), "it names the cluster: {output}");
+    assert!(
+        output.err.contains("belongs to") && output.err.contains("cluster"),
+        "it names the cluster: {output}"
+    );
     assert_eq!(cluster.list_nodes(0).map(|nodes| nodes.len()), Some(1));
     other_cluster.set_first_start(FirstStart::Bootstrap);
     other_cluster.restart();

@@ -20,7 +20,11 @@ fn recover(node: &Node, flags: &[&str]) -> Output {
 fn chunks_held(cluster: &Cluster, at: usize) -> Vec<u64> {
     let output = cluster.tools(at).vsctl(&["node", "ls", "-o", "json"]).ok().json();
     let nodes = output["items"].as_array().expect("items are a list");
-    nodes.iter().filter(|node| node["state"] == "up").filter_map(|node| node["chunks"].as_u64()).collect()
+    nodes
+        .iter()
+        .filter(|node| node["state"] == "up")
+        .filter_map(|node| node["chunks"].as_u64())
+        .collect()
 }
 
 /// Starts a node that joins by another one.
@@ -69,10 +73,16 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
     let parts = ["incarnation 1", "1 answer", "2 are needed", "last entry", "lost:", "--join"];
     assert!(parts.iter().all(|part| plan.out().contains(part)), "{plan}");
     recover(cluster.node(2), &[]).fails(12, "VS-E1201");
-    assert_eq!(recover(cluster.node(2), &["--dry-run"]).ok().out().lines().next(), plan.out().lines().next());
+    assert_eq!(
+        recover(cluster.node(2), &["--dry-run"]).ok().out().lines().next(),
+        plan.out().lines().next()
+    );
 
     let recovered = recover(cluster.node(2), &["--yes"]).ok();
-    assert!(recovered.out().contains("incarnation 1") && recovered.err.contains("--join"), "{recovered}");
+    assert!(
+        recovered.out().contains("incarnation 1") && recovered.err.contains("--join"),
+        "{recovered}"
+    );
     cluster.restart(2);
     assert_eq!(cluster.tools(2).download(&id, &copy), hash);
     let _ = cluster.tools(2).vsctl(&["video", "edit", &id, "--title", "After"]).ok();
@@ -83,8 +93,11 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
 
     // a node that is started without --join is refused, and its log has the command to use
     cluster.node_mut(0).launch();
-    let command =
-        format!(" --join {} --data-dir {}`", cluster.advertised_addr(2), cluster.node(0).data_dir().display());
+    let command = format!(
+        " --join {} --data-dir {}`",
+        cluster.advertised_addr(2),
+        cluster.node(0).data_dir().display()
+    );
     wait_for("the command in its log", || cluster.node(0).log().contains(&command).then_some(()));
     cluster.kill(0);
     assert!(
@@ -94,14 +107,20 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
 
     for at in [0, 1] {
         rejoin(&mut cluster, at, 2);
-        assert!(list_folder(&cluster.node(at).data_dir()).contains(&"meta.incarnation-0".to_owned()));
+        assert!(
+            list_folder(&cluster.node(at).data_dir()).contains(&"meta.incarnation-0".to_owned())
+        );
     }
     cluster.await_voters();
     wait_for("three replicas again", || (chunks_held(&cluster, 0) == [chunks; 3]).then_some(()));
     assert_eq!(cluster.tools(1).show(&id)["title"], "After");
     cluster.kill(2);
     let _ = cluster.await_leader_among(&[0, 1]);
-    assert_eq!(cluster.tools(0).download(&id, &copy), hash, "without the node that continued alone");
+    assert_eq!(
+        cluster.tools(0).download(&id, &copy),
+        hash,
+        "without the node that continued alone"
+    );
     cluster.restart(2);
     cluster.await_voters();
     let second = numbered(Clip::Standard, 2, &cluster.work_dir());
@@ -131,10 +150,14 @@ fn lost_metadata_is_restored_from_a_saved_snapshot() {
         "{saved}"
     );
     save(cluster.node(2)).fails(6, "VS-E0601");
-    let info =
-        |path: &str| program::run(program::bare(program::path("vsd")).args(["snapshot", "info", path, "--json"]));
+    let info = |path: &str| {
+        program::run(program::bare(program::path("vsd")).args(["snapshot", "info", path, "--json"]))
+    };
     assert_eq!(info(path).ok().json(), saved);
-    assert!(list_folder(&cluster.work_dir()).iter().all(|name| !name.contains("partial")), "no partial file remains");
+    assert!(
+        list_folder(&cluster.work_dir()).iter().all(|name| !name.contains("partial")),
+        "no partial file remains"
+    );
 
     let bad = cluster.work_dir().join("bad");
     let mut bytes = fs::read(&file).expect("the file is readable");
@@ -151,14 +174,18 @@ fn lost_metadata_is_restored_from_a_saved_snapshot() {
     // two nodes lose their metadata, the third one everything
     for at in [0, 1] {
         cluster.kill(at);
-        fs::remove_dir_all(cluster.node(at).data_dir().join("meta")).expect("the folder is removed");
+        fs::remove_dir_all(cluster.node(at).data_dir().join("meta"))
+            .expect("the folder is removed");
     }
     vsd(&["snapshot", "load", path], &cluster.node(2).data_dir()).fails(3, "VS-E0302");
     fs::remove_dir_all(cluster.node(2).data_dir()).expect("the folder is removed");
     let plan = vsd(&["snapshot", "load", path, "--dry-run"], &cluster.node(2).data_dir()).ok();
     assert!(plan.out().starts_with("plan: ") && !cluster.node(2).data_dir().exists(), "{plan}");
     let loaded = vsd(&["snapshot", "load", path], &cluster.node(2).data_dir()).ok();
-    assert!(loaded.out().contains("incarnation 1") && loaded.out().starts_with("n1r1 "), "it is a new node: {loaded}");
+    assert!(
+        loaded.out().contains("incarnation 1") && loaded.out().starts_with("n1r1 "),
+        "it is a new node: {loaded}"
+    );
     cluster.restart(2);
     assert_eq!(cluster.tools(2).show(&id)["id"], id.as_str());
     for name in ["n1r1", "n281474976710656"] {

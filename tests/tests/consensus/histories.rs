@@ -26,7 +26,9 @@ const INJECTED: usize = 400;
 
 fn from_environment(name: &str, default: usize) -> usize {
     let given = std::env::var(name).ok();
-    given.map_or(default, |text| text.parse().unwrap_or_else(|_| panic!("{name} is not a number: {text}")))
+    given.map_or(default, |text| {
+        text.parse().unwrap_or_else(|_| panic!("{name} is not a number: {text}"))
+    })
 }
 
 /// Injects faults until there are so many completed operations and leader changes, and checks the history.
@@ -35,7 +37,9 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     let mut cluster = Cluster::start(nodes, &[SNAPSHOT_ENTRIES]);
     let recording = Recording::start(&cluster, CLIENTS, VIDEOS, &mut rng);
     let mut round = 0;
-    while !recording.has_failed() && (recording.completed() < operations || cluster.leader_changes() < changes) {
+    while !recording.has_failed()
+        && (recording.completed() < operations || cluster.leader_changes() < changes)
+    {
         disturb(&mut cluster, round, &mut rng);
         recording.await_completed(OPERATIONS_PER_FAULT);
         round += 1;
@@ -45,7 +49,10 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     eprintln!("{nodes} nodes, {round} faults, {} leader changes", cluster.leader_changes());
     eprintln!("{}", history.summary());
     assert!(history.completed() >= operations);
-    assert!(history.overlaps().iter().all(|share| *share >= OVERLAP_MIN), "operations of different clients overlap");
+    assert!(
+        history.overlaps().iter().all(|share| *share >= OVERLAP_MIN),
+        "operations of different clients overlap"
+    );
     history.assert_linearizable();
     cluster.assert_raft_safety();
     cluster.assert_replicas_agree();
@@ -53,7 +60,13 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
 
 #[test]
 fn a_history_of_three_nodes_with_faults_is_linearizable() {
-    run_history(3, (from_environment("VS_HISTORY_OPS", SHORT.0), from_environment("VS_HISTORY_CHANGES", SHORT.1)));
+    run_history(
+        3,
+        (
+            from_environment("VS_HISTORY_OPS", SHORT.0),
+            from_environment("VS_HISTORY_CHANGES", SHORT.1),
+        ),
+    );
 }
 
 #[test]
@@ -72,7 +85,9 @@ fn a_long_history_of_five_nodes_is_linearizable() {
 #[ignore = "as long as VS_HISTORY_MINUTES says; run by `make nightly`"]
 fn one_history_after_the_other_is_linearizable() {
     let minutes = std::env::var("VS_HISTORY_MINUTES").expect("VS_HISTORY_MINUTES says how long");
-    let enough = Duration::from_secs_f64(60.0 * minutes.parse::<f64>().expect("VS_HISTORY_MINUTES is a number"));
+    let enough = Duration::from_secs_f64(
+        60.0 * minutes.parse::<f64>().expect("VS_HISTORY_MINUTES is a number"),
+    );
     let began = Instant::now();
     for nodes in [3, 5].into_iter().cycle() {
         run_history(nodes, SHORT);

@@ -17,8 +17,16 @@ use vs_tests::{
 fn only_copy(cluster: &Cluster) -> (Video, usize) {
     cluster.tools(0).configure(&[("drop.delay", "1s")]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
-    let video = Video::store(cluster.tools(0), &file, &["--redundancy", "replicate:1", "--title", "Only Copy"]);
-    let holder = cluster.all().into_iter().max_by_key(|at| chunk_count(cluster, &[*at])).expect("there are nodes");
+    let video = Video::store(
+        cluster.tools(0),
+        &file,
+        &["--redundancy", "replicate:1", "--title", "Only Copy"],
+    );
+    let holder = cluster
+        .all()
+        .into_iter()
+        .max_by_key(|at| chunk_count(cluster, &[*at]))
+        .expect("there are nodes");
     (video, holder)
 }
 
@@ -29,7 +37,8 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     let other = (at + 1) % 3;
     let old = cluster.id(at, other).expect("it is listed");
     cluster.kill(at);
-    let (meta, aside) = (cluster.node(at).data_dir().join("meta"), cluster.work_dir().join("old meta"));
+    let (meta, aside) =
+        (cluster.node(at).data_dir().join("meta"), cluster.work_dir().join("old meta"));
     fs::rename(&meta, &aside).expect("the folder is moved");
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);
     cluster.restart(at);
@@ -42,14 +51,23 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     cluster.assert_replicas_agree();
 
     cluster.kill(at);
-    fs::remove_dir_all(&meta).and_then(|()| fs::rename(aside, meta)).expect("the old folder is back");
-    cluster.node(at).vsd(&["serve"]).fails(3, "VS-E0302").says(&[&format!("the log is that of {old}")]);
+    fs::remove_dir_all(&meta)
+        .and_then(|()| fs::rename(aside, meta))
+        .expect("the old folder is back");
+    cluster
+        .node(at)
+        .vsd(&["serve"])
+        .fails(3, "VS-E0302")
+        .says(&[&format!("the log is that of {old}")]);
 
     // with nothing left it may join, and never begin a second cluster
     cluster.node_mut(at).wipe();
     let node = cluster.node(at);
     node.vsd(&["serve", "--bootstrap", "--new"]).fails(3, "VS-E0302").says(&["still runs"]);
-    node.tools().shell(node.vsd(&["serve"]).after("new node with `")).ok().says(&["is n5 of cluster"]);
+    node.tools()
+        .shell(node.vsd(&["serve"]).after("new node with `"))
+        .ok()
+        .says(&["is n5 of cluster"]);
     cluster.restart(at);
     assert_eq!(cluster.tools(at).ls(&[]).len(), 1);
 }
@@ -64,41 +82,72 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     // its death is a change of the leader, too
     let _ = tools.vsctl(&["cluster", "transfer", &id]).ok();
     wait_for("the followers to have its view", || {
-        let sees_all_up =
-            |at| cluster.list_nodes(at).is_some_and(|nodes| nodes.iter().all(|node| node["state"] == "up"));
+        let sees_all_up = |at| {
+            cluster
+                .list_nodes(at)
+                .is_some_and(|nodes| nodes.iter().all(|node| node["state"] == "up"))
+        };
         cluster.others(at).into_iter().all(sees_all_up).then_some(())
     });
     cluster.kill(at);
-    poll_slowly("the node to be down", || cluster.state(&id, other).filter(|state| state == "down"));
+    poll_slowly("the node to be down", || {
+        cluster.state(&id, other).filter(|state| state == "down")
+    });
     tools.vsctl(&["status"]).says(&[&format!("{id} is down: last heartbeat ")]);
-    poll_slowly("the grace to count down", || tools.vsctl(&["repair", "status"]).out().find("replaced in 4m"));
+    poll_slowly("the grace to count down", || {
+        tools.vsctl(&["repair", "status"]).out().find("replaced in 4m")
+    });
 
     let refused = tools.vsctl(&["node", "rm", &id, "--lost", "--yes"]);
     refused.fails(12, "VS-E1201").says(&["1 video would be lost", "Only Copy", "--accept-loss"]);
-    tools.vsctl(&["node", "rm", &id, "--lost", "--yes", "--accept-loss"]).ok().says(&["vsd rejoin"]);
-    let damaged = poll_slowly("the damage to be known", || tools.ls(&["--filter", "status=damaged"]).pop());
-    assert_eq!((&damaged["title"], tools.ls(&["--filter", "status=ready"]).len()), (&"Only Copy".into(), 1));
-    tools.vsctl(&["status"]).says(&["1 damaged", "cannot be rebuilt: \"Only Copy\"", "first start nodes"]);
+    tools
+        .vsctl(&["node", "rm", &id, "--lost", "--yes", "--accept-loss"])
+        .ok()
+        .says(&["vsd rejoin"]);
+    let damaged =
+        poll_slowly("the damage to be known", || tools.ls(&["--filter", "status=damaged"]).pop());
+    assert_eq!(
+        (&damaged["title"], tools.ls(&["--filter", "status=ready"]).len()),
+        (&"Only Copy".into(), 1)
+    );
+    tools.vsctl(&["status"]).says(&[
+        "1 damaged",
+        "cannot be rebuilt: \"Only Copy\"",
+        "first start nodes",
+    ]);
     wait_for("the log to name it", || {
         cluster.others(at).into_iter().find(|at| cluster.node(*at).log().contains("Only Copy"))
     });
 
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);
     cluster.restart(at);
-    cluster.tools(at).vsctl(&["ls"]).fails(7, "VS-E0701").says(&["was removed from its cluster", "vsd rejoin"]);
+    cluster
+        .tools(at)
+        .vsctl(&["ls"])
+        .fails(7, "VS-E0701")
+        .says(&["was removed from its cluster", "vsd rejoin"]);
     cluster.terminate(at);
 
     // until repair has placed the video anew, garbage collection must leave the chunks alone
     let _ = tools.vsctl(&["repair", "pause"]).ok();
     cluster.node(at).vsd(&["rejoin"]).ok().says(&["is n4 now"]);
-    poll_slowly("the new id to be down", || cluster.state("n4", other).filter(|state| state == "down"));
+    poll_slowly("the new id to be down", || {
+        cluster.state("n4", other).filter(|state| state == "down")
+    });
     tools.vsctl(&["node", "rm", "n4", "--yes"]).says(&["--lost"]);
-    tools.vsctl(&["node", "rm", "n4", "--lost", "--yes"]).fails(12, "VS-E1201").says(&["Only Copy"]);
+    tools
+        .vsctl(&["node", "rm", "n4", "--lost", "--yes"])
+        .fails(12, "VS-E1201")
+        .says(&["Only Copy"]);
     cluster.restart(at);
-    poll_slowly("garbage collection", || (cluster.node(at).metrics()["vsd_sweep_passes_total"] >= 2.0).then_some(()));
+    poll_slowly("garbage collection", || {
+        (cluster.node(at).metrics()["vsd_sweep_passes_total"] >= 2.0).then_some(())
+    });
     let _ = tools.vsctl(&["repair", "resume"]).ok();
     await_healthy(&tools, &[&video]);
-    poll_slowly("the video to be ready", || (tools.show(&video.id)["status"] == "ready").then_some(()));
+    poll_slowly("the video to be ready", || {
+        (tools.show(&video.id)["status"] == "ready").then_some(())
+    });
     video.assert_reads(&tools);
 }
 
@@ -106,17 +155,27 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
 fn an_upload_goes_to_another_node_when_its_node_dies() {
     let mut cluster = Cluster::start(3, &[]);
     let at = (cluster.await_leader() + 1) % 3;
-    let (file, other) = (numbered(Clip::Short, 1, &cluster.work_dir()), cluster.tools((at + 1) % 3).clone());
+    let (file, other) =
+        (numbered(Clip::Short, 1, &cluster.work_dir()), cluster.tools((at + 1) % 3).clone());
     let mut command = cluster.tools(at).command("vsctl");
-    let upload =
-        program::start(command.args(["upload", "-q", "--title", "Moved", "--bwlimit", "64KiB/s"]).arg(&file), None);
-    let session =
-        wait_for("bytes to arrive", || other.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0));
+    let upload = program::start(
+        command.args(["upload", "-q", "--title", "Moved", "--bwlimit", "64KiB/s"]).arg(&file),
+        None,
+    );
+    let session = wait_for("bytes to arrive", || {
+        other.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0)
+    });
     assert_eq!(session["state"], "receiving", "every node shows the progress");
     cluster.kill(at);
     let killed = Instant::now();
     let id = upload.wait().ok().out();
-    assert!(killed.elapsed() < Duration::from_secs(55), "it does not wait a minute for the dead node");
-    assert_eq!((other.show(id.trim())["title"].as_str(), other.sessions(&[])), (Some("Moved"), vec![]));
+    assert!(
+        killed.elapsed() < Duration::from_secs(55),
+        "it does not wait a minute for the dead node"
+    );
+    assert_eq!(
+        (other.show(id.trim())["title"].as_str(), other.sessions(&[])),
+        (Some("Moved"), vec![])
+    );
     Video::load(&other, id.trim().to_owned(), &file).assert_downloads(&other, &[]);
 }

@@ -20,7 +20,10 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, Version},
     layout::Scheme,
-    manifest::{ChunkRef, ManifestHead, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track, TrackKind},
+    manifest::{
+        ChunkRef, ManifestHead, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track,
+        TrackKind,
+    },
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
 use vsd_core::testing::fuzz::Decoder;
@@ -93,8 +96,20 @@ fn superblock(decoder: Decoder, runs: u32) -> Target {
     }
 }
 
-fn manifest(name: &'static str, samples: Vec<Vec<u8>>, golden: fn(&str) -> bool, accepts: fn(&[u8]) -> bool) -> Target {
-    Target { name, runs: 20_000, samples, golden, fix_checksums: Box::new(|_| {}), accepts: Box::new(accepts) }
+fn manifest(
+    name: &'static str,
+    samples: Vec<Vec<u8>>,
+    golden: fn(&str) -> bool,
+    accepts: fn(&[u8]) -> bool,
+) -> Target {
+    Target {
+        name,
+        runs: 20_000,
+        samples,
+        golden,
+        fix_checksums: Box::new(|_| {}),
+        accepts: Box::new(accepts),
+    }
 }
 
 fn accepts_part(bytes: &[u8]) -> bool {
@@ -123,7 +138,8 @@ impl Target {
         let mut pool = self.corpus();
         let (started, limit) = (Instant::now(), minutes());
         let mut accepted = 0;
-        let continues = |runs: u32| limit.map_or(runs < self.runs, |limit| started.elapsed() < limit);
+        let continues =
+            |runs: u32| limit.map_or(runs < self.runs, |limit| started.elapsed() < limit);
         let mut runs = 0;
         while continues(runs) {
             runs += 1;
@@ -149,26 +165,36 @@ impl Target {
     /// The corpus and the golden files, which are all checked. What an encoder has written must be accepted.
     fn corpus(&self) -> Vec<Vec<u8>> {
         let folder = self.folder();
-        let missing = self.samples.iter().filter(|sample| !folder.join(kept_name("real", sample)).exists());
+        let missing =
+            self.samples.iter().filter(|sample| !folder.join(kept_name("real", sample)).exists());
         let missing: Vec<_> = missing.collect();
         if std::env::var_os("VS_FIX").is_some() {
             fs::create_dir_all(&folder).expect("the folder is created");
             for sample in missing {
-                fs::write(folder.join(kept_name("real", sample)), sample).expect("the file is written");
+                fs::write(folder.join(kept_name("real", sample)), sample)
+                    .expect("the file is written");
             }
         } else {
-            assert!(missing.is_empty(), "{}: run `make fix`: the corpus lacks what the encoders write", self.name);
+            assert!(
+                missing.is_empty(),
+                "{}: run `make fix`: the corpus lacks what the encoders write",
+                self.name
+            );
         }
         let kept = fs::read_dir(&folder)
             .expect("the folder is readable")
             .map(|entry| entry.expect("the entry is readable").path());
-        let golden = repo::files().into_iter().filter(|name| (self.golden)(name)).map(|name| repo::root().join(name));
+        let golden = repo::files()
+            .into_iter()
+            .filter(|name| (self.golden)(name))
+            .map(|name| repo::root().join(name));
         let mut paths: Vec<_> = kept.chain(golden).collect();
         paths.sort();
         let read = |path: PathBuf| {
             let bytes = fs::read(&path).expect("the file is readable");
             let accepted = self.check(&bytes);
-            let is_found = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("found-"));
+            let is_found =
+                path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("found-"));
             assert!(accepted || is_found, "{} is not accepted any more", path.display());
             bytes
         };
@@ -179,14 +205,19 @@ impl Target {
     fn check(&self, input: &[u8]) -> bool {
         let mut accepted = None;
         let run = || (self.accepts)(input);
-        let used = allocation_counter::measure(|| accepted = catch_unwind(AssertUnwindSafe(run)).ok());
+        let used =
+            allocation_counter::measure(|| accepted = catch_unwind(AssertUnwindSafe(run)).ok());
         let allowed = ALLOCATED_BYTES + ALLOCATED_PER_BYTE * input.len() as u64;
         if let Some(accepted) = accepted.filter(|_| used.bytes_max <= allowed) {
             return accepted;
         }
         let name = kept_name("found", input);
         fs::write(self.folder().join(&name), input).expect("the file is written");
-        let why = if accepted.is_some() { "allocates too much memory" } else { "panics or breaks a rule" };
+        let why = if accepted.is_some() {
+            "allocates too much memory"
+        } else {
+            "panics or breaks a rule"
+        };
         let test = std::thread::current().name().unwrap_or_default().to_owned();
         panic!(
             "an input of {} bytes {why} ({} bytes allocated); saved as tests/fuzz/corpus/{}/{name}\n\
@@ -209,7 +240,8 @@ fn kept_name(kind: &str, bytes: &[u8]) -> String {
 /// The time for each decoder, if it is given.
 fn minutes() -> Option<Duration> {
     let minutes = std::env::var("VS_FUZZ_MINUTES").ok()?;
-    let minutes: f64 = minutes.parse().unwrap_or_else(|error| panic!("VS_FUZZ_MINUTES={minutes}: {error}"));
+    let minutes: f64 =
+        minutes.parse().unwrap_or_else(|error| panic!("VS_FUZZ_MINUTES={minutes}: {error}"));
     Some(Duration::from_secs_f64(minutes * 60.0))
 }
 
@@ -233,7 +265,9 @@ fn part(segments: u32, chunks: u32) -> Part {
         index: 3,
         first_segment: 300,
         segments: (0..segments).map(segment).collect(),
-        parity: (1..chunks).map(|no| StripeParity { stripe: u64::from(no), chunks: vec![chunk(no)] }).collect(),
+        parity: (1..chunks)
+            .map(|no| StripeParity { stripe: u64::from(no), chunks: vec![chunk(no)] })
+            .collect(),
         misplaced: (1..chunks).map(misplaced).collect(),
     }
 }
@@ -241,7 +275,8 @@ fn part(segments: u32, chunks: u32) -> Part {
 fn head(tracks: u32) -> ManifestHead {
     let track = |no: u32| Track {
         name: format!("a{no}-eng"),
-        kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle][no as usize % 4],
+        kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle]
+            [no as usize % 4],
         codec: "opus".to_owned(),
         language: Some("eng".to_owned()).filter(|_| no > 0),
         transcoded_from: Some("wmav2".to_owned()).filter(|_| no > 1),
@@ -258,9 +293,15 @@ fn head(tracks: u32) -> ManifestHead {
         init: vec![7; 40],
         sha256: Hash::of(b"track"),
         ballot: Ballot(2),
-        parts: vec![PartRef { hash: Hash::of(b"part"), bytes: 4_000, first_segment: 0, segments: 9 }],
+        parts: vec![PartRef {
+            hash: Hash::of(b"part"),
+            bytes: 4_000,
+            first_segment: 0,
+            segments: 9,
+        }],
     };
-    let scheme = if tracks > 1 { Scheme::Erasure { data: 3, parity: 2 } } else { Scheme::Replicate(3) };
+    let scheme =
+        if tracks > 1 { Scheme::Erasure { data: 3, parity: 2 } } else { Scheme::Replicate(3) };
     ManifestHead {
         asset: AssetId(5),
         version: Version(1),

@@ -32,11 +32,19 @@ const TUS_BODY: (&str, &str) = ("content-type", "application/offset+octet-stream
 const FORM: (&str, &str) = ("content-type", "multipart/form-data; boundary=next-part");
 const PICTURE: &str = "-f lavfi -i testsrc2=s=96x54:r=10";
 /// Brighter with time, and white at 1 s only.
-const CLOCK: &str = "-f lavfi -i color=s=96x54:r=10,geq=lum='if(eq(N,10),235,16+4*T)':cb=128:cr=128";
+const CLOCK: &str =
+    "-f lavfi -i color=s=96x54:r=10,geq=lum='if(eq(N,10),235,16+4*T)':cb=128:cr=128";
 const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -sc_threshold 0";
 
 #[track_caller]
-fn expect(status: u16, node: &Node, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) -> Answer {
+fn expect(
+    status: u16,
+    node: &Node,
+    method: &str,
+    path: &str,
+    headers: Headers<'_>,
+    body: &[u8],
+) -> Answer {
     let answer = http::ask(node.addr(), method, path, headers, body).expect("the node answers");
     assert_eq!(answer.status, status, "{method} {path} {headers:?}: {:.500}", text(&answer));
     answer
@@ -98,10 +106,20 @@ fn percent(text: &str) -> String {
 }
 
 /// Sends a request and leaves its connection open.
-fn begin_request(node: &Node, line: &str, headers: Headers<'_>, length: usize, part: &[u8]) -> TcpStream {
+fn begin_request(
+    node: &Node,
+    line: &str,
+    headers: Headers<'_>,
+    length: usize,
+    part: &[u8],
+) -> TcpStream {
     let mut stream = TcpStream::connect(node.addr()).expect("the node listens");
-    let headers: String = headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
-    let head = format!("{line} HTTP/1.1\r\nhost: {}\r\n{headers}content-length: {length}\r\n\r\n", node.addr());
+    let headers: String =
+        headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
+    let head = format!(
+        "{line} HTTP/1.1\r\nhost: {}\r\n{headers}content-length: {length}\r\n\r\n",
+        node.addr()
+    );
     stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout is set");
     stream.write_all(&[head.as_bytes(), part].concat()).expect("the node reads");
     stream
@@ -109,7 +127,8 @@ fn begin_request(node: &Node, line: &str, headers: Headers<'_>, length: usize, p
 
 fn form(title: &str, file: &[u8]) -> Vec<u8> {
     let part = "--next-part\r\ncontent-disposition: form-data; name=";
-    let head = format!("{part}\"title\"\r\n\r\n{title}\r\n{part}\"file\"; filename=\"film.mp4\"\r\n\r\n");
+    let head =
+        format!("{part}\"title\"\r\n\r\n{title}\r\n{part}\"file\"; filename=\"film.mp4\"\r\n\r\n");
     [head.as_bytes(), file, b"\r\n--next-part--\r\n"].concat()
 }
 
@@ -119,17 +138,35 @@ fn location(answer: &Answer) -> String {
 
 #[track_caller]
 fn tus_create(node: &Node, length: usize, fields: Headers<'_>) -> String {
-    let fields: Vec<_> = fields.iter().map(|(key, value)| format!("{key} {}", base64(value.as_bytes()))).collect();
-    let headers = [TUS, ("upload-length", &length.to_string()), ("upload-metadata", &fields.join(","))];
+    let fields: Vec<_> =
+        fields.iter().map(|(key, value)| format!("{key} {}", base64(value.as_bytes()))).collect();
+    let headers =
+        [TUS, ("upload-length", &length.to_string()), ("upload-metadata", &fields.join(","))];
     location(&expect(201, node, "POST", "/uploads", &headers, &[]))
 }
 
 #[track_caller]
-fn tus_append(status: u16, node: &Node, upload: &str, offset: usize, more: Headers<'_>, bytes: &[u8]) {
+fn tus_append(
+    status: u16,
+    node: &Node,
+    upload: &str,
+    offset: usize,
+    more: Headers<'_>,
+    bytes: &[u8],
+) {
     let from = offset.to_string();
-    let answer =
-        expect(status, node, "PATCH", upload, &[&[TUS, TUS_BODY, ("upload-offset", &from)], more].concat(), bytes);
-    assert_eq!(answer.header("upload-offset"), (status == 204).then(|| (offset + bytes.len()).to_string()).as_deref());
+    let answer = expect(
+        status,
+        node,
+        "PATCH",
+        upload,
+        &[&[TUS, TUS_BODY, ("upload-offset", &from)], more].concat(),
+        bytes,
+    );
+    assert_eq!(
+        answer.header("upload-offset"),
+        (status == 204).then(|| (offset + bytes.len()).to_string()).as_deref()
+    );
 }
 
 fn tus_offset(node: &Node, upload: &str) -> usize {
@@ -152,7 +189,9 @@ fn await_video(node: &Node, upload: &str, file: &[u8]) -> String {
 fn attribute<'a>(line: &'a str, name: &str) -> &'a str {
     let rest = [':', ','].iter().find_map(|mark| line.split_once(&format!("{mark}{name}=")));
     let rest = rest.unwrap_or_else(|| panic!("no {name} in {line}")).1;
-    rest.strip_prefix('"').map_or(rest.split(',').next(), |rest| rest.split('"').next()).unwrap_or_default()
+    rest.strip_prefix('"')
+        .map_or(rest.split(',').next(), |rest| rest.split('"').next())
+        .unwrap_or_default()
 }
 
 /// A media playlist with all that it names.
@@ -167,12 +206,16 @@ struct Playlist {
 impl Playlist {
     fn fetch(node: &Node, video: &str, track: &str) -> Self {
         let master = text(&get(node, &format!("{video}/master.m3u8")));
-        let uri = master.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/")));
+        let uri =
+            master.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/")));
         let url = format!("{video}/{}", uri.unwrap_or_else(|| panic!("no {track} in {master}")));
         let file = |name: &str| {
             let answer = get(node, &url.replace("index.m3u8", name));
             assert!([".m4s", ".mp4", ".vtt"].iter().any(|ending| name.ends_with(ending)), "{name}");
-            assert!(answer.header("cache-control").is_some_and(|rule| rule.contains("immutable")), "{name}");
+            assert!(
+                answer.header("cache-control").is_some_and(|rule| rule.contains("immutable")),
+                "{name}"
+            );
             answer.body
         };
         let text = text(&get(node, &url));
@@ -211,13 +254,22 @@ fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
         Value::Object(_) => "object",
     };
     assert!(schema["type"].to_string().contains(kind), "{place} is {value}, described as {schema}");
-    value.as_array().into_iter().flatten().for_each(|item| assert_conforms(api, &schema["items"], item, place));
+    value
+        .as_array()
+        .into_iter()
+        .flatten()
+        .for_each(|item| assert_conforms(api, &schema["items"], item, place));
     if let Some(described) = schema["properties"].as_object() {
         // the keys of a track depend on its kind
         let lacking: Vec<_> = described.keys().filter(|key| value.get(key).is_none()).collect();
         assert!(lacking.is_empty() || name.ends_with("/Track"), "{place} lacks {lacking:?}");
         for key in keys(value) {
-            assert_conforms(api, &schema["properties"][key], &value[key], &format!("{place}.{key}"));
+            assert_conforms(
+                api,
+                &schema["properties"][key],
+                &value[key],
+                &format!("{place}.{key}"),
+            );
         }
     }
 }
@@ -227,7 +279,9 @@ fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
     let paths = api["paths"].as_object().expect("there are paths").iter();
     paths
         .flat_map(|(path, all)| {
-            keys(all).into_iter().map(move |method| (method.to_uppercase(), path.as_str(), &all[method]))
+            keys(all)
+                .into_iter()
+                .map(move |method| (method.to_uppercase(), path.as_str(), &all[method]))
         })
         .collect()
 }
@@ -235,18 +289,31 @@ fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 #[test]
 fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
     let node = Node::start(&[]);
-    let file = read(&generate(&node, "a.mkv", &format!("{PICTURE} -f lavfi -i sine=r=48000 -t 1 {H264} -c:a ac3")));
+    let file = read(&generate(
+        &node,
+        "a.mkv",
+        &format!("{PICTURE} -f lavfi -i sine=r=48000 -t 1 {H264} -c:a ac3"),
+    ));
     let upload = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Film", &file)));
     let (video, api) = (await_video(&node, &upload, &file), parsed(&get(&node, "/openapi.json")));
-    wait_for("a job to list", || (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(()));
+    wait_for("a job to list", || {
+        (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(())
+    });
     for (method, path, route) in routes(&api) {
-        let Some(schema) = route.pointer("/responses/200/content/application~1json/schema") else { continue };
+        let Some(schema) = route.pointer("/responses/200/content/application~1json/schema") else {
+            continue;
+        };
         let url = path.replace("/videos/{id}", &video).replace("/uploads/{id}", &upload);
         if path.ends_with("/restore") {
             expect(200, &node, "DELETE", &video, &[], &[]);
         }
         let body = if method == "PATCH" { r#"{"description":"new"}"# } else { "" };
-        assert_conforms(&api, schema, &parsed(&expect(200, &node, &method, &url, &[], body.as_bytes())), path);
+        assert_conforms(
+            &api,
+            schema,
+            &parsed(&expect(200, &node, &method, &url, &[], body.as_bytes())),
+            path,
+        );
         if method == "DELETE" {
             expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);
         }
@@ -267,7 +334,11 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         ("/jobs", "job ls --all"),
         (&upload, "session ls --all"),
     ] {
-        let printed = node.tools().vsctl(&command.split(' ').chain(["-o", "json"]).collect::<Vec<_>>()).ok().json();
+        let printed = node
+            .tools()
+            .vsctl(&command.split(' ').chain(["-o", "json"]).collect::<Vec<_>>())
+            .ok()
+            .json();
         assert_eq!(row_keys(parsed(&get(&node, url))), row_keys(printed), "{url}");
     }
     for (status, method, url) in [
@@ -302,7 +373,14 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
         let (mut titles, mut from) = (Vec::new(), String::new());
         loop {
             let page = parsed(&get(&node, &format!("/videos?limit=2&{query}{from}")));
-            titles.extend(page["items"].as_array().into_iter().flatten().take(2).map(|video| string(&video["title"])));
+            titles.extend(
+                page["items"]
+                    .as_array()
+                    .into_iter()
+                    .flatten()
+                    .take(2)
+                    .map(|video| string(&video["title"])),
+            );
             let Some(next) = page["next"].as_str() else { return titles.join(" ") };
             from = format!("&page_token={}", percent(next));
         }
@@ -312,23 +390,28 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
         ["Ant Cat Bee", "Ant Bee Cat", "Cat Bee Ant", "Bee"]
     );
 
-    let mut events =
-        BufReader::new(begin_request(&node, "GET /events", &[], 0, &[])).lines().map_while(Result::ok).take(1_000);
+    let mut events = BufReader::new(begin_request(&node, "GET /events", &[], 0, &[]))
+        .lines()
+        .map_while(Result::ok)
+        .take(1_000);
     let mut kinds = BTreeSet::new();
     while kinds.len() < 5 {
-        kinds.extend(events.next().expect("events come").strip_prefix("event: ").map(str::to_owned));
+        kinds
+            .extend(events.next().expect("events come").strip_prefix("event: ").map(str::to_owned));
     }
     assert_eq!(Vec::from_iter(kinds), ["cluster", "jobs", "nodes", "repair", "videos"]);
     let revision = &parsed(&get(&node, &cat))["revision"];
-    let edit = json!({ "title": "Dog", "tags": { "old": null, "legs": "4" }, "if_revision": revision });
+    let edit =
+        json!({ "title": "Dog", "tags": { "old": null, "legs": "4" }, "if_revision": revision });
     expect(200, &node, "PATCH", &cat, &[], edit.to_string().as_bytes());
     expect(409, &node, "PATCH", &cat, &[], edit.to_string().replace("Dog", "Eel").as_bytes());
     assert!(events.any(|line| line.contains("\"Dog\"")));
     assert_eq!(["filter=tag=legs=4", "filter=tag=old"].map(titles), ["Dog", "Ant Bee"]);
 
     expect(200, &node, "POST", &format!("{cat}/views"), &[], &[]);
-    let views =
-        wait_for("the view", || Some(parsed(&get(&node, &format!("{cat}/views")))).filter(|views| views["views"] == 1));
+    let views = wait_for("the view", || {
+        Some(parsed(&get(&node, &format!("{cat}/views")))).filter(|views| views["views"] == 1)
+    });
     assert!(views["last_viewed_at"].is_string(), "{views}");
     assert!(titles("sort=popular").starts_with("Dog"));
 
@@ -342,7 +425,10 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
         ("5-99999999", 5..end),
     ] {
         let part = expect(206, &node, "GET", &stream, &[("range", &format!("bytes={asked}"))], &[]);
-        assert_eq!(part.header("content-range"), Some(&*format!("bytes {}-{}/{end}", range.start, range.end - 1)));
+        assert_eq!(
+            part.header("content-range"),
+            Some(&*format!("bytes {}-{}/{end}", range.start, range.end - 1))
+        );
         served += range.len();
         assert!(part.body == file[range], "{asked}");
     }
@@ -370,39 +456,64 @@ fn playlists_describe_what_is_served() {
     let video = store(&node, &generate(&node, "film.mkv", &args), &[]);
     let master = text(&get(&node, &format!("{video}/master.m3u8")));
     assert!(master.contains("#EXT-X-INDEPENDENT-SEGMENTS\n"), "{master}");
-    let variant = master.lines().find(|line| line.starts_with("#EXT-X-STREAM-INF")).expect("there is a variant");
+    let variant = master
+        .lines()
+        .find(|line| line.starts_with("#EXT-X-STREAM-INF"))
+        .expect("there is a variant");
     for (kind, other) in [("AUDIO", "de"), ("SUBTITLES", "fr")] {
         let group = master.lines().filter(|line| line.contains(&format!("TYPE={kind}")));
-        let group: Vec<_> =
-            group.map(|line| ["GROUP-ID", "LANGUAGE", "DEFAULT"].map(|name| attribute(line, name))).collect();
-        assert_eq!(group, [[attribute(variant, kind), "en", "YES"], [attribute(variant, kind), other, "NO"]]);
+        let group: Vec<_> = group
+            .map(|line| ["GROUP-ID", "LANGUAGE", "DEFAULT"].map(|name| attribute(line, name)))
+            .collect();
+        assert_eq!(
+            group,
+            [[attribute(variant, kind), "en", "YES"], [attribute(variant, kind), other, "NO"]]
+        );
     }
     let lists = ["v0", "a0", "a1", "s0", "s1"].map(|track| Playlist::fetch(&node, &video, track));
     for Playlist { text, pieces, .. } in &lists {
         assert!(
-            ["TARGETDURATION:8\n", "PLAYLIST-TYPE:VOD\n", "ENDLIST\n"].iter().all(|tag| text.contains(tag)),
+            ["TARGETDURATION:8\n", "PLAYLIST-TYPE:VOD\n", "ENDLIST\n"]
+                .iter()
+                .all(|tag| text.contains(tag)),
             "{text}"
         );
         assert!((pieces.iter().map(|piece| piece.0).sum::<f64>() - 24.0).abs() < 0.3, "{text}");
     }
     let [picture, sound, _, subtitles, _] = &lists;
-    assert_eq!(picture.pieces.iter().map(|piece| piece.0.round()).collect::<Vec<_>>(), [4.0, 4.0, 8.0, 4.0, 4.0]);
+    assert_eq!(
+        picture.pieces.iter().map(|piece| piece.0.round()).collect::<Vec<_>>(),
+        [4.0, 4.0, 8.0, 4.0, 4.0]
+    );
     for (seconds, bytes) in &picture.pieces {
         let frames = grey(&[&picture.init[..], bytes].concat(), "null").len();
-        assert!((frames as f64 - seconds * 10.0).abs() < 0.5, "a piece of {seconds} s alone has {frames} frames");
+        assert!(
+            (frames as f64 - seconds * 10.0).abs() < 0.5,
+            "a piece of {seconds} s alone has {frames} frames"
+        );
     }
-    let level = streams(&write(&node, "v0.mp4", &picture.joined()))[0]["level"].as_u64().expect("it has a level");
+    let level = streams(&write(&node, "v0.mp4", &picture.joined()))[0]["level"]
+        .as_u64()
+        .expect("it has a level");
     assert_eq!(attribute(variant, "CODECS"), format!("avc1.6400{level:02x},mp4a.40.2"));
-    let (told, peak) =
-        (attribute(variant, "BANDWIDTH").parse::<f64>().expect("a number"), picture.peak_bps() + sound.peak_bps());
+    let (told, peak) = (
+        attribute(variant, "BANDWIDTH").parse::<f64>().expect("a number"),
+        picture.peak_bps() + sound.peak_bps(),
+    );
     assert!((0.99..1.02).contains(&(told / peak)), "{told} is not the peak {peak}");
     for (at, (_, bytes)) in subtitles.pieces.iter().enumerate() {
         let cues = String::from_utf8_lossy(bytes);
-        assert!(cues.starts_with("WEBVTT\nX-TIMESTAMP-MAP=") && cues.contains("Hello") == (at < 2), "{at}: {cues}");
+        assert!(
+            cues.starts_with("WEBVTT\nX-TIMESTAMP-MAP=") && cues.contains("Hello") == (at < 2),
+            "{at}: {cues}"
+        );
     }
     for name in ["master.m3u8", "manifest.mpd"] {
         let args = "-v error -select_streams v -count_packets -show_streams -of json".split(' ');
-        let probed = run(bare("ffprobe").args(args).arg(format!("http://{}{video}/{name}", node.addr()))).ok().json();
+        let probed =
+            run(bare("ffprobe").args(args).arg(format!("http://{}{video}/{name}", node.addr())))
+                .ok()
+                .json();
         assert_eq!(probed["streams"][0]["nb_read_packets"], "240", "{name}");
     }
 }
@@ -415,27 +526,38 @@ fn begins_with_empty_edit(mp4: &[u8]) -> bool {
 #[test]
 fn empty_edits_are_patched_at_unchanged_length_and_sync() {
     let node = Node::start(&[]);
-    for (name, late_picture, late_sound) in [("a.mkv", 0.5, 0.0), ("b.flv", 0.5, 0.0), ("c.mkv", 0.0, 0.5)] {
-        let inputs = format!("-itsoffset {late_picture} {PICTURE} -itsoffset {late_sound} -f lavfi -i sine");
+    for (name, late_picture, late_sound) in
+        [("a.mkv", 0.5, 0.0), ("b.flv", 0.5, 0.0), ("c.mkv", 0.0, 0.5)]
+    {
+        let inputs =
+            format!("-itsoffset {late_picture} {PICTURE} -itsoffset {late_sound} -f lavfi -i sine");
         let path = generate(&node, name, &format!("{inputs} -t 9 {H264} -g 20 -c:a aac"));
         let (id, mut had_one) = (node.tools().upload(&path, &[]).id, false);
         let [picture, sound] = ["v0", "a0"].map(|track| {
             let stored = read(&node.tools().download_track(&id, track));
             let served = Playlist::fetch(&node, &format!("/videos/{id}"), track).joined();
             had_one |= begins_with_empty_edit(&stored);
-            assert!(!begins_with_empty_edit(&served) && served.len() == stored.len(), "{name} {track}");
+            assert!(
+                !begins_with_empty_edit(&served) && served.len() == stored.len(),
+                "{name} {track}"
+            );
             frame_times(&write(&node, "served.mp4", &served))
         });
         assert!(had_one, "{name} has nothing to patch");
         let off = picture[0] - sound[0] - (late_picture - late_sound);
         assert!(off.abs() < 0.04, "{name}: the picture is {off} s late");
-        assert!(picture.windows(2).all(|pair| (pair[1] - pair[0] - 0.1).abs() < 0.002), "{name}: {picture:?}");
+        assert!(
+            picture.windows(2).all(|pair| (pair[1] - pair[0] - 0.1).abs() < 0.002),
+            "{name}: {picture:?}"
+        );
     }
 }
 
 /// The mean brightness of each frame, after a filter.
 fn grey(media: &[u8], filter: &str) -> Vec<u8> {
-    let args = format!("-v error -i - -vf {filter},scale=1:1,format=gray -vsync passthrough -f rawvideo -");
+    let args = format!(
+        "-v error -i - -vf {filter},scale=1:1,format=gray -vsync passthrough -f rawvideo -"
+    );
     run_with(bare("ffmpeg").args(args.split(' ')), media).ok().stdout
 }
 
@@ -446,11 +568,17 @@ fn assert_tiles(node: &Node, video: &str, film: &Path) {
     let board = text(&get(node, &url));
     assert!(board.contains("\n1.jpg#"), "{board}");
     for cue in board.split("\n\n").skip(1) {
-        let (strip, area) = cue.lines().nth(1).and_then(|line| line.split_once("#xywh=")).expect("it names a tile");
-        let [x, y, width, height] = area.split(',').collect::<Vec<_>>()[..] else { panic!("{cue}") };
-        let shown =
-            grey(&get(node, &url.replace("storyboard.vtt", strip)).body, &format!("crop={width}:{height}:{x}:{y}"))[0];
-        let wanted = frames[cue[6..10].replace('.', "").parse::<usize>().expect("tenths of a second")];
+        let (strip, area) =
+            cue.lines().nth(1).and_then(|line| line.split_once("#xywh=")).expect("it names a tile");
+        let [x, y, width, height] = area.split(',').collect::<Vec<_>>()[..] else {
+            panic!("{cue}")
+        };
+        let shown = grey(
+            &get(node, &url.replace("storyboard.vtt", strip)).body,
+            &format!("crop={width}:{height}:{x}:{y}"),
+        )[0];
+        let wanted =
+            frames[cue[6..10].replace('.', "").parse::<usize>().expect("tenths of a second")];
         assert!(shown.abs_diff(wanted) < 5, "{cue}: {shown} instead of {wanted}");
     }
 }
@@ -458,8 +586,11 @@ fn assert_tiles(node: &Node, video: &str, film: &Path) {
 #[test]
 fn a_film_with_open_gops_has_a_storyboard() {
     let node = Node::start(&[]);
-    let film =
-        generate(&node, "open.mkv", &format!("{CLOCK} -t 50 {H264} -x264-params open-gop=1:keyint=24:b-adapt=0"));
+    let film = generate(
+        &node,
+        "open.mkv",
+        &format!("{CLOCK} -t 50 {H264} -x264-params open-gop=1:keyint=24:b-adapt=0"),
+    );
     assert_tiles(&node, &store(&node, &film, &[]), &film);
 }
 
@@ -473,10 +604,15 @@ fn posters_and_storyboard_tiles_show_the_right_times() {
     assert_tiles(&node, &video, &film);
     let short = store(&node, &generate(&node, "short.mp4", &format!("{CLOCK} -t 0.5 {H264}")), &[]);
     assert!(grey(&poster(&short), "null")[0] < 5);
-    let sidecar = generate(&node, "own-poster.png", "-f lavfi -i color=0xff0000:s=64x36,format=rgb24 -frames:v 1");
+    let sidecar = generate(
+        &node,
+        "own-poster.png",
+        "-f lavfi -i color=0xff0000:s=64x36,format=rgb24 -frames:v 1",
+    );
     let own = store(&node, &generate(&node, "own.mp4", &format!("{CLOCK} -t 2 {H264}")), &[]);
     assert_eq!(poster(&own), read(&sidecar));
-    let drawn = node.tools().vsctl(&["ls", "--posters", "-o", "table", "--color", "always"]).ok().out();
+    let drawn =
+        node.tools().vsctl(&["ls", "--posters", "-o", "table", "--color", "always"]).ok().out();
     assert_eq!(drawn.matches('▀').count(), 3 * 32 * 9, "{drawn}");
     assert!((250..=255).any(|red| drawn.contains(&format!("[38;2;{red};0;0;"))), "{drawn:?}");
 }
@@ -489,7 +625,8 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
         expect(204, &node, "OPTIONS", "/uploads", &[], &[]).header("tus-extension"),
         Some("creation,termination,checksum")
     );
-    let upload = tus_create(&node, file.len(), &[("filename", "a.mp4"), ("title", "Été"), ("tags", "a=b")]);
+    let upload =
+        tus_create(&node, file.len(), &[("filename", "a.mp4"), ("title", "Été"), ("tags", "a=b")]);
     let checksum = format!("sha256 {}", base64(&Hash::of(&file[..STEP]).0));
     tus_append(460, &node, &upload, 0, &[("upload-checksum", &checksum)], &file[1..STEP]);
     tus_append(400, &node, &upload, 0, &[("upload-checksum", "md4 AAAA")], b"x");
@@ -497,13 +634,22 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
     tus_append(409, &node, &upload, 0, &[], b"x");
     let send_part = |node: &Node, from: usize| {
         let headers = [TUS, TUS_BODY, ("upload-offset", &from.to_string())];
-        let stream =
-            begin_request(node, &format!("PATCH {upload}"), &headers, file.len() - from, &file[from..][..STEP]);
-        wait_for("the bytes to arrive", || (node.spool_bytes() >= (from + STEP) as u64).then_some(()));
+        let stream = begin_request(
+            node,
+            &format!("PATCH {upload}"),
+            &headers,
+            file.len() - from,
+            &file[from..][..STEP],
+        );
+        wait_for("the bytes to arrive", || {
+            (node.spool_bytes() >= (from + STEP) as u64).then_some(())
+        });
         stream
     };
     drop(send_part(&node, STEP));
-    wait_for("the broken request to count", || (tus_offset(&node, &upload) == 2 * STEP).then_some(()));
+    wait_for("the broken request to count", || {
+        (tus_offset(&node, &upload) == 2 * STEP).then_some(())
+    });
     let _open = send_part(&node, 2 * STEP);
     node.kill();
     node.restart();
@@ -516,7 +662,14 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
     assert_eq!(tus_offset(&node, &upload), file.len());
 
     let unwanted = tus_create(&node, 10, &[("filename", "b.mp4")]);
-    tus_append(204, &node, &unwanted, 0, &[("upload-checksum", "sha1 qZk+NkcGgWq6PiVxeFDCbJzQ2J0=")], b"abc");
+    tus_append(
+        204,
+        &node,
+        &unwanted,
+        0,
+        &[("upload-checksum", "sha1 qZk+NkcGgWq6PiVxeFDCbJzQ2J0=")],
+        b"abc",
+    );
     tus_append(400, &node, &unwanted, 3, &[], b"more than it has");
     expect(204, &node, "DELETE", &unwanted, &[TUS], &[]);
     expect(410, &node, "HEAD", &unwanted, &[TUS], &[]);
@@ -525,7 +678,8 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
 
 #[test]
 fn a_tiny_form_is_received() {
-    let answer = expect(202, &Node::start(&[]), "POST", "/upload", &[FORM], &form("Tiny", b"hello"));
+    let answer =
+        expect(202, &Node::start(&[]), "POST", "/upload", &[FORM], &form("Tiny", b"hello"));
     assert_eq!(parsed(&answer)["durable_bytes"], 5);
 }
 
@@ -538,7 +692,11 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
     drop(cut);
     node.await_clean();
     expect(400, &node, "POST", "/upload", &[FORM], &body[..1 << 20]);
-    let video = await_video(&node, &location(&expect(202, &node, "POST", "/upload", &[FORM], &body)), &file);
+    let video = await_video(
+        &node,
+        &location(&expect(202, &node, "POST", "/upload", &[FORM], &body)),
+        &file,
+    );
     assert_eq!(node.tools().ls(&[]).len(), 1);
     node.await_clean();
 
@@ -549,7 +707,10 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
         metric("fetched_bytes_total") - before
     };
     let again = fetched_for("bytes=1-");
-    assert!(again >= f64::from(50_000_000 - (16 << 20)), "a cache of 16 MiB lacked only {again} bytes of 50 MB");
+    assert!(
+        again >= f64::from(50_000_000 - (16 << 20)),
+        "a cache of 16 MiB lacked only {again} bytes of 50 MB"
+    );
     assert!(metric("cache_bytes") <= f64::from(16 << 20));
     assert!(fetched_for("bytes=-100") < 1.0, "what was just read is cached");
 }
@@ -569,10 +730,14 @@ fn every_route_refuses_foreign_hosts_and_origins() {
             ("origin", "null"),
             ("origin", "http://127.0.0.1:1"),
         ] {
-            let answer = http::ask(node.addr(), &method, &path.replace(['{', '}'], ""), &[header, TUS], &[])
-                .expect("it answers");
+            let answer =
+                http::ask(node.addr(), &method, &path.replace(['{', '}'], ""), &[header, TUS], &[])
+                    .expect("it answers");
             assert_eq!(answer.header("access-control-allow-origin"), None);
-            open.extend((answer.status != 403).then(|| format!("{method} {path} {header:?}: {}", answer.status)));
+            open.extend(
+                (answer.status != 403)
+                    .then(|| format!("{method} {path} {header:?}: {}", answer.status)),
+            );
         }
     }
     assert!(open.is_empty(), "{open:#?}");
@@ -580,11 +745,18 @@ fn every_route_refuses_foreign_hosts_and_origins() {
 
 #[test]
 fn configured_sites_reach_the_gateway_but_neither_grpc_nor_chunks() {
-    let node = Node::start(&["gateway.hosts=films.test", "gateway.cors_origins=https://friend.test"]);
+    let node =
+        Node::start(&["gateway.hosts=films.test", "gateway.cors_origins=https://friend.test"]);
     let friend = ("origin", "https://friend.test");
     for host in ["localhost:7400", "[::1]:7400", "FILMS.test", node.addr()] {
-        let answer =
-            expect(200, &node, "GET", "/videos", &[("host", host), ("origin", &format!("http://{host}"))], &[]);
+        let answer = expect(
+            200,
+            &node,
+            "GET",
+            "/videos",
+            &[("host", host), ("origin", &format!("http://{host}"))],
+            &[],
+        );
         assert_eq!(answer.header("access-control-allow-origin"), None);
     }
     for (status, method) in [(200, "GET"), (204, "OPTIONS")] {
@@ -628,17 +800,24 @@ fn hostile(rng: &mut Rng, has_controls: bool) -> String {
 
 #[track_caller]
 fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) {
-    let answer = http::ask(node.addr(), method, path, &[&[("accept", "text/html")], headers].concat(), body)
-        .expect("it answers");
+    let answer =
+        http::ask(node.addr(), method, path, &[&[("accept", "text/html")], headers].concat(), body)
+            .expect("it answers");
     let (text, kind) = (text(&answer), answer.header("content-type").unwrap_or_default());
     assert!(answer.status < 500 && answer.header("zq").is_none(), "{path} {headers:?}: {text}");
     assert_eq!(answer.header("x-content-type-options"), Some("nosniff"), "{path}");
-    assert!(answer.header("content-security-policy").is_some_and(|rules| !rules.contains("unsafe")), "{path}");
+    assert!(
+        answer.header("content-security-policy").is_some_and(|rules| !rules.contains("unsafe")),
+        "{path}"
+    );
     if kind.ends_with("json") {
         parsed(&answer);
     } else if kind.ends_with("octet-stream") {
         let name = answer.header("content-disposition").unwrap_or_default();
-        assert!(name.starts_with("attachment;") && name.is_ascii() && !name.contains(['/', '\\']), "{name}");
+        assert!(
+            name.starts_with("attachment;") && name.is_ascii() && !name.contains(['/', '\\']),
+            "{name}"
+        );
         assert_eq!(name.matches(['"', ';']).count(), 4, "{name}");
     } else {
         assert!(!["<zq", "\"zq", "&zq"].iter().any(|raw| text.contains(raw)), "{path}: {text}");
@@ -650,7 +829,8 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
 fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
     let (node, mut rng) = (Node::start(&[]), Rng::new());
     for no in 0..3 {
-        let [name, title, language] = [no > 0, false, true].map(|has_controls| hostile(&mut rng, has_controls));
+        let [name, title, language] =
+            [no > 0, false, true].map(|has_controls| hostile(&mut rng, has_controls));
         let path = node.work_dir().join(format!("{no}.mkv"));
         ffmpeg(&[
             "-i",
@@ -666,8 +846,11 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
             &path.to_string_lossy(),
         ]);
         let file = read(&path);
-        let upload =
-            tus_create(&node, file.len(), &[("filename", &name), ("title", &title), ("tags", &format!("k={title}"))]);
+        let upload = tus_create(
+            &node,
+            file.len(),
+            &[("filename", &name), ("title", &title), ("tags", &format!("k={title}"))],
+        );
         tus_append(204, &node, &upload, 0, &[], &file);
         let video = await_video(&node, &upload, &file);
         let watch = video.replace("videos", "watch");
@@ -682,11 +865,25 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
             ] {
                 assert_escaped(&node, "PATCH", &video, &[], edit.to_string().as_bytes());
             }
-            let pages = ["/".to_owned(), "/status".to_owned(), watch.clone(), upload.replace("s/", "?id=")];
-            let files = ["stream", "master.m3u8", "source.m3u8", "manifest.mpd"].map(|file| format!("{video}/{file}"));
-            let echoes = ["/?q=", "/?sort=", "/?filter=", "/?page_token=", "/watch/", "/upload?id=", "/assets/1/"]
-                .map(|url| url.to_owned() + &percent(&any));
-            pages.iter().chain(&files).chain(&echoes).for_each(|url| assert_escaped(&node, "GET", url, &[], &[]));
+            let pages =
+                ["/".to_owned(), "/status".to_owned(), watch.clone(), upload.replace("s/", "?id=")];
+            let files = ["stream", "master.m3u8", "source.m3u8", "manifest.mpd"]
+                .map(|file| format!("{video}/{file}"));
+            let echoes = [
+                "/?q=",
+                "/?sort=",
+                "/?filter=",
+                "/?page_token=",
+                "/watch/",
+                "/upload?id=",
+                "/assets/1/",
+            ]
+            .map(|url| url.to_owned() + &percent(&any));
+            pages
+                .iter()
+                .chain(&files)
+                .chain(&echoes)
+                .for_each(|url| assert_escaped(&node, "GET", url, &[], &[]));
             for header in ["host", "origin", "range", "if-range", "referer", "x-forwarded-host"] {
                 [&watch, &files[0], &files[1]]
                     .iter()
@@ -707,7 +904,9 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
 fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
     let storage = Node::start(&["node.roles=metadata,storage,uploader"]);
     expect(404, &storage, "GET", "/videos", &[], &[]);
-    let addr = TcpListener::bind("127.0.0.9:0").and_then(|port| port.local_addr()).expect("a port is free");
+    let addr = TcpListener::bind("127.0.0.9:0")
+        .and_then(|port| port.local_addr())
+        .expect("a port is free");
     let mut node = Node::at(storage.work_dir().join("gateway"), &addr.to_string());
     node.set_first_start(FirstStart::Join(storage.addr().to_owned()));
     node.add_setting("node.roles=gateway");
@@ -720,9 +919,11 @@ fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
     let by_vsctl = Video::store(node.tools(), &numbered(Clip::Short, 1, &node.work_dir()), &[]);
     by_vsctl.assert_reads(node.tools());
     let frames = grey(&read(&node.tools().download_track(&by_vsctl.id, "v0")), "null");
-    for video in
-        [await_video(&node, &by_form, &first), await_video(&node, &by_tus, &second), format!("/videos/{}", by_vsctl.id)]
-    {
+    for video in [
+        await_video(&node, &by_form, &first),
+        await_video(&node, &by_tus, &second),
+        format!("/videos/{}", by_vsctl.id),
+    ] {
         assert_eq!(grey(&Playlist::fetch(&node, &video, "v0").joined(), "null"), frames);
         get(&node, &format!("{video}/thumbnail"));
     }
@@ -733,14 +934,19 @@ fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
 fn pieces_are_served_with_two_of_five_nodes_dead_and_without_quorum() {
     let mut cluster = Cluster::start(5, &[]);
     let tools = cluster.any_node();
-    let stored = [(Clip::Standard, "erasure"), (Clip::Tiny, "replicate:5")]
-        .map(|(clip, scheme)| Video::store(&tools, &numbered(clip, 1, &cluster.work_dir()), &["--redundancy", scheme]));
+    let stored =
+        [(Clip::Standard, "erasure"), (Clip::Tiny, "replicate:5")].map(|(clip, scheme)| {
+            Video::store(&tools, &numbered(clip, 1, &cluster.work_dir()), &["--redundancy", scheme])
+        });
     await_healthy(&tools, &stored.each_ref());
     let fetch = |node: &Node, at: usize| {
-        ["v0", "a0"].map(|track| Playlist::fetch(node, &format!("/videos/{}", stored[at].id), track))
+        ["v0", "a0"]
+            .map(|track| Playlist::fetch(node, &format!("/videos/{}", stored[at].id), track))
     };
     let leader = cluster.await_leader();
-    let [gateway, second, third, _] = cluster.others(leader)[..] else { panic!("a cluster of five") };
+    let [gateway, second, third, _] = cluster.others(leader)[..] else {
+        panic!("a cluster of five")
+    };
     // of another node, so that the gateway has nothing in its cache
     let wanted = [0, 1].map(|at| fetch(cluster.node(leader), at));
     assert_eq!(cluster.tools(gateway).ls(&[]).len(), 2);

@@ -35,7 +35,8 @@ enum End {
 
 const UPLOAD: &str = "vsctl upload bunny.mp4";
 const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
-const SNAPSHOT: &str = "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
+const SNAPSHOT: &str =
+    "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
 const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create films";
 const LIVE: &str = "export VSD_NODE_DATA_DIR=$DATA_DIR VSD_NODE_LISTEN=$N1";
 const AS_ANA: &str = "echo $PASSWORD | vsctl login $N1 --user ana --password-stdin --yes";
@@ -53,7 +54,11 @@ const CASES: &[(&str, &str, End)] = &[
     ),
     ("vsd fsck", STOPPED, End::Succeeds),
     ("vsd inspect superblock", "tar xzf $FIXTURE && cp n1/chunks/00000001.vsb file", End::Succeeds),
-    ("vsd inspect chunk", "HASH=$(vsctl chunk ls -q | head -1); export VSD_NODE_DATA_DIR=$DATA_DIR", End::Succeeds),
+    (
+        "vsd inspect chunk",
+        "HASH=$(vsctl chunk ls -q | head -1); export VSD_NODE_DATA_DIR=$DATA_DIR",
+        End::Succeeds,
+    ),
     ("vsd snapshot save", STOPPED, End::Succeeds),
     ("vsd snapshot info FILE", "vsctl cluster snapshot --save file", End::Succeeds),
     ("vsd snapshot", SNAPSHOT, End::Succeeds),
@@ -73,7 +78,11 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl logout", AS_ANA, End::Succeeds),
     ("vsctl download ID", "mkdir dir && cd dir", End::Succeeds),
     ("vsctl ls --posters", "", End::Draws),
-    ("vsctl token revoke", "ID=$(vsctl token create --columns id --no-headers -o csv)", End::Succeeds),
+    (
+        "vsctl token revoke",
+        "ID=$(vsctl token create --columns id --no-headers -o csv)",
+        End::Succeeds,
+    ),
     ("vsctl share revoke", "ID=$(vsctl share $ID --columns id --no-headers -o csv)", End::Succeeds),
     ("vsctl node add", "", End::RunsOn),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
@@ -85,7 +94,11 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl bench run", "", End::RunsOnInDev),
     ("vsctl bench compare", "", End::Refused(1)),
     ("vsplay --folder", "vsctl tag $ID 'folder=Show/Season 1'", End::Draws),
-    ("vsplay @last --player", "mkdir -p config/mpv && printf 'vo=null\\nao=null' > config/mpv/mpv.conf", End::Draws),
+    (
+        "vsplay @last --player",
+        "mkdir -p config/mpv && printf 'vo=null\\nao=null' > config/mpv/mpv.conf",
+        End::Draws,
+    ),
     ("vsplay @last --audio", "vsctl upload bilingual.mkv", End::Draws),
     ("vsplay", "", End::Draws),
 ];
@@ -132,8 +145,11 @@ fn commands(page: &str) -> Vec<String> {
             found.extend(line.split('`').skip(1).step_by(2).filter(|code| !is_only_a_name(code)));
         }
     }
-    let is_ours =
-        |line: &&str| ["vsd ", "vsctl ", "vsplay ", "sh -c 'vsd "].iter().any(|name| local(line).starts_with(name));
+    let is_ours = |line: &&str| {
+        ["vsd ", "vsctl ", "vsplay ", "sh -c 'vsd "]
+            .iter()
+            .any(|name| local(line).starts_with(name))
+    };
     let mut commands: Vec<String> = Vec::new();
     for line in found.into_iter().filter(is_ours) {
         if !commands.iter().any(|known| known == line) {
@@ -155,8 +171,13 @@ fn is_only_a_name(code: &str) -> bool {
         _ => return false,
     };
     program.try_get_matches_from(code.split(' ')).is_err_and(|error| {
-        use ErrorKind::{DisplayHelpOnMissingArgumentOrSubcommand, MissingRequiredArgument, MissingSubcommand};
-        matches!(error.kind(), MissingRequiredArgument | MissingSubcommand | DisplayHelpOnMissingArgumentOrSubcommand)
+        use ErrorKind::{
+            DisplayHelpOnMissingArgumentOrSubcommand, MissingRequiredArgument, MissingSubcommand,
+        };
+        matches!(
+            error.kind(),
+            MissingRequiredArgument | MissingSubcommand | DisplayHelpOnMissingArgumentOrSubcommand
+        )
     })
 }
 
@@ -172,24 +193,35 @@ struct Scene {
 
 impl Scene {
     fn new(commands: &[String]) -> Self {
-        let mentions = |words: &[&str]| commands.iter().any(|command| words.iter().any(|word| command.contains(word)));
-        let cluster = Cluster::start(if mentions(&[" n2", " n3", "10.0.0.12"]) { 4 } else { 1 }, &[]);
+        let mentions = |words: &[&str]| {
+            commands.iter().any(|command| words.iter().any(|word| command.contains(word)))
+        };
+        let cluster =
+            Cluster::start(if mentions(&[" n2", " n3", "10.0.0.12"]) { 4 } else { 1 }, &[]);
         let (tools, home) = (cluster.tools(0), cluster.tools(0).home());
-        let _ = tools.shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(","))).ok();
+        let _ = tools
+            .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
+            .ok();
         if mentions(&["token", "login"]) {
-            let _ = tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
+            let _ =
+                tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
         fs::create_dir(home.join("Videos")).expect("the folder is created");
         for (number, name) in (1..).zip(["bunny.mp4", "film.mkv", "diary.mp4", "Videos/a.mp4"]) {
-            fs::rename(numbered(Clip::Short, number, home), home.join(name)).expect("the clip is renamed");
+            fs::rename(numbered(Clip::Short, number, home), home.join(name))
+                .expect("the clip is renamed");
         }
-        fs::copy(repo::root().join("config/vsd.toml"), home.join("vsd.toml")).expect("the sample is copied");
+        fs::copy(repo::root().join("config/vsd.toml"), home.join("vsd.toml"))
+            .expect("the sample is copied");
         fs::copy(Clip::Bilingual.path(), home.join("bilingual.mkv")).expect("the clip is copied");
-        fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n").expect("it is written");
-        let large =
-            "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast -pix_fmt yuv420p large.mp4";
+        fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n")
+            .expect("it is written");
+        let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast -pix_fmt yuv420p large.mp4";
         let _ = tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
-        Self { context: fs::read_to_string(tools.context_file()).expect("there is a context"), cluster }
+        Self {
+            context: fs::read_to_string(tools.context_file()).expect("there is a context"),
+            cluster,
+        }
     }
 
     /// Returns what went wrong.
@@ -198,7 +230,10 @@ impl Scene {
         let case = CASES.iter().find(|(start, ..)| command.starts_with(start));
         let (_, before, end) = case.copied().unwrap_or(("", "", End::Succeeds));
         fs::write(tools.context_file(), &self.context).expect("the context is written");
-        let id = tools.shell(&format!("rm -rf stopped marker file dir v.snapshot && {UPLOAD} -q")).ok().out();
+        let id = tools
+            .shell(&format!("rm -rf stopped marker file dir v.snapshot && {UPLOAD} -q"))
+            .ok()
+            .out();
         let line = match end {
             End::AsksForPassword => {
                 format!("while echo $PASSWORD; do sleep 1; done | script -qefc \"{}\" /dev/null", local(command))
@@ -208,11 +243,17 @@ impl Scene {
             }
             _ => local(command),
         };
-        let mut shell = tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch ~/begun\n{line}"));
+        let mut shell =
+            tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch ~/begun\n{line}"));
         let (port, dev) = (free_port(), matches!(end, End::RunsOnInDev).then(|| Dev::start(3)));
         shell.envs(dev.iter().map(|dev| ("VSCTL_ENDPOINT", dev.tools().endpoint())));
         shell.envs(["N1", "N2", "N3"].into_iter().zip(self.cluster.endpoints()));
-        shell.envs([("ID", id.trim()), ("PASSWORD", PASSWORD), ("PORT", &port.to_string()), ("VSCTL_YES", "1")]);
+        shell.envs([
+            ("ID", id.trim()),
+            ("PASSWORD", PASSWORD),
+            ("PORT", &port.to_string()),
+            ("VSCTL_YES", "1"),
+        ]);
         shell
             .env("LINE", local(command))
             .env("TERM", "xterm-256color")
@@ -226,7 +267,9 @@ impl Scene {
         let _ = fs::remove_file(&begun);
         let mut running = program::start(shell.process_group(0), None);
         if matches!(end, End::RunsOn | End::Draws | End::RunsOnInDev) {
-            vs_tests::wait::wait_for("the command to begin", || (begun.exists() || !running.is_alive()).then_some(()));
+            vs_tests::wait::wait_for("the command to begin", || {
+                (begun.exists() || !running.is_alive()).then_some(())
+            });
             (0..20).take_while(|_| running.is_alive()).for_each(|_| thread::sleep(RUNS_ON / 20));
             if running.is_alive() {
                 let _ = killpg(Pid::from_raw(running.pid().cast_signed()), Signal::SIGTERM);
@@ -234,7 +277,8 @@ impl Scene {
                 return None;
             }
         }
-        let (output, expected) = (running.wait(), if let End::Refused(code) = end { code } else { 0 });
+        let (output, expected) =
+            (running.wait(), if let End::Refused(code) = end { code } else { 0 });
         (output.code != expected || !begun.exists())
             .then(|| format!("`{command}`: {} {}{}", output.code, output.out(), output.err))
     }

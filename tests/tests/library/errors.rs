@@ -25,8 +25,9 @@ fn unknown_and_ambiguous_videos_are_errors() {
     let node = Node::start(&[]);
     let tools = node.tools();
     tools.vsctl(&["show", "@last"]).fails(5, "VS-E0501");
-    let same_title: Vec<_> =
-        (1..=2).map(|n| tools.upload(&numbered(Clip::Short, n, &node.work_dir()), &["--title", "Twin"])).collect();
+    let same_title: Vec<_> = (1..=2)
+        .map(|n| tools.upload(&numbered(Clip::Short, n, &node.work_dir()), &["--title", "Twin"]))
+        .collect();
     let out = node.work_dir().join("out.mp4");
     let commands: &[&[&str]] = &[
         &["show"],
@@ -71,8 +72,19 @@ fn unknown_and_ambiguous_videos_are_errors() {
     partly.fails(9, "VS-E0901");
     assert!(partly.err.contains("[VS-E0501]"), "{partly}");
     assert_eq!(tools.ls(&[]).len(), 1);
-    let edited =
-        tools.vsctl(&["video", "edit", &same_title[1].id, "--title", "Only", "--tag", "a=b", "-o", "json"]).ok();
+    let edited = tools
+        .vsctl(&[
+            "video",
+            "edit",
+            &same_title[1].id,
+            "--title",
+            "Only",
+            "--tag",
+            "a=b",
+            "-o",
+            "json",
+        ])
+        .ok();
     assert_eq!(edited.json()["items"][0]["title"], "Only", "{edited}");
 }
 
@@ -90,7 +102,8 @@ fn files_that_are_no_videos_are_rejected() {
     let link = folder.join("loop");
     std::os::unix::fs::symlink(&link, &link).expect("the link is created");
     let unreadable = make("secret.mp4", b"x");
-    fs::set_permissions(&unreadable, std::os::unix::fs::PermissionsExt::from_mode(0o000)).expect("the mode is set");
+    fs::set_permissions(&unreadable, std::os::unix::fs::PermissionsExt::from_mode(0o000))
+        .expect("the mode is set");
     let cases: Vec<(PathBuf, i32, &str)> = vec![
         (folder.join("missing.mp4"), 5, "VS-E0501"),
         (folder.clone(), 2, "VS-E0201"),
@@ -109,9 +122,16 @@ fn files_that_are_no_videos_are_rejected() {
         data.fails(*exit, code);
         let rows = data.json_lines();
         assert_eq!(rows.len(), 1, "one line for the file: {data}");
-        assert_eq!((&rows[0]["code"], &rows[0]["video_id"]), (&(*code).into(), &serde_json::Value::Null), "{data}");
+        assert_eq!(
+            (&rows[0]["code"], &rows[0]["video_id"]),
+            (&(*code).into(), &serde_json::Value::Null),
+            "{data}"
+        );
     }
-    assert!(tools.ls(&[]).is_empty() && tools.sessions(&[]).is_empty(), "they leave nothing behind");
+    assert!(
+        tools.ls(&[]).is_empty() && tools.sessions(&[]).is_empty(),
+        "they leave nothing behind"
+    );
     node.await_clean();
 }
 
@@ -139,13 +159,21 @@ fn invalid_command_lines_are_errors() {
         tools.vsctl(args).fails(2, "VS-E0201");
     }
     tools.vsctl(&["upload", text(&file), "--renditions", "4k"]).fails(2, "VS-E0201");
-    for args in [&["x", "--no-clock"][..], &["x", "--mem", "1MiB"], &["x", "--start", "soon"], &["x", "-O", "-"]] {
+    for args in [
+        &["x", "--no-clock"][..],
+        &["x", "--mem", "1MiB"],
+        &["x", "--start", "soon"],
+        &["x", "-O", "-"],
+    ] {
         tools.vsplay(args).fails(2, "VS-E0201");
     }
     tools.vsplay(&["x", "--headless", "--video", "braille"]).fails(2, "VS-E0201");
     for program in ["vsd", "vsctl", "vsplay"] {
         let output = run(&mut tools.command(program));
-        assert!(output.code == 2 && output.err.contains("Usage:") && output.out().is_empty(), "{output}");
+        assert!(
+            output.code == 2 && output.err.contains("Usage:") && output.out().is_empty(),
+            "{output}"
+        );
     }
     tools.vsctl(&["ls", "-C", "nowhere"]).fails(5, "VS-E0501");
     assert!(tools.ls(&[]).is_empty(), "nothing was uploaded");
@@ -156,9 +184,14 @@ fn a_missing_server_is_an_error() {
     let home = tempfile::tempdir().expect("a temporary folder is created");
     let tools = Tools::new(home.path(), NO_SERVER.to_owned());
     let file = Clip::Short.path();
-    for args in
-        [&["ls"][..], &["show", UNKNOWN], &["status"], &["rm", UNKNOWN], &["node", "ls"], &["upload", text(&file)]]
-    {
+    for args in [
+        &["ls"][..],
+        &["show", UNKNOWN],
+        &["status"],
+        &["rm", UNKNOWN],
+        &["node", "ls"],
+        &["upload", text(&file)],
+    ] {
         let output = tools.vsctl(&[args, &["--timeout", "2s"]].concat());
         output.fails(7, "VS-E0702");
         assert!(output.err.contains(NO_SERVER), "it names the address: {output}");
@@ -174,7 +207,10 @@ fn a_missing_server_is_an_error() {
             if head == *b"END" {
                 return;
             }
-            let _ = std::io::Write::write_all(&mut stream, b"HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n");
+            let _ = std::io::Write::write_all(
+                &mut stream,
+                b"HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n",
+            );
         }
     });
     let output = tools.at(&addr).vsctl(&["ls", "--timeout", "2s"]);
@@ -212,7 +248,10 @@ fn a_connection_may_break_during_a_download() {
     let part = node.work_dir().join("copy.mp4.part");
     proxy.cut_after(TRANSFERRED);
     let output = tools.vsctl(&["download", &video.id, text(&dest), "--timeout", "10s"]);
-    assert!(proxy.is_cut() && [7, 10].contains(&output.code) && output.error_code().is_some(), "{output}");
+    assert!(
+        proxy.is_cut() && [7, 10].contains(&output.code) && output.error_code().is_some(),
+        "{output}"
+    );
     assert!(!dest.exists(), "an incomplete download does not have the final name");
     proxy.cut_after(0);
     tools.vsplay(&[&video.id, "--headless", "--no-clock", "--timeout", "2s"]).fails(7, "VS-E0702");
@@ -230,11 +269,15 @@ fn a_connection_may_break_during_a_download() {
 
     let _ = tools.vsctl(&["download", &video.id, text(&dest), "--resume"]).ok();
     tools.vsctl(&["download", &video.id, text(&dest)]).fails(6, "VS-E0601");
-    tools.vsctl(&["download", &video.id, &format!("{}/nowhere/", text(&node.work_dir()))]).fails(1, "VS-E0103");
+    tools
+        .vsctl(&["download", &video.id, &format!("{}/nowhere/", text(&node.work_dir()))])
+        .fails(1, "VS-E0103");
     let missing = node.work_dir().join("no/such/folder/x.mp4");
     tools.vsctl(&["download", &video.id, text(&missing)]).fails(1, "VS-E0103");
     tools.vsctl(&["download", &video.id, "/dev/full"]).fails(2, "VS-E0201");
-    tools.vsplay(&[&video.id, "--headless", "--no-clock", "--start", "9:00:00"]).fails(2, "VS-E0201");
+    tools
+        .vsplay(&[&video.id, "--headless", "--no-clock", "--start", "9:00:00"])
+        .fails(2, "VS-E0201");
     tools.vsplay(&[&video.id, "--headless", "--no-clock", "-O", "/dev/full"]).fails(11, "VS-E1101");
 }
 
@@ -265,11 +308,16 @@ fn a_node_with_a_full_disk_refuses_uploads() {
 #[test]
 fn an_endpoint_comes_from_flag_environment_context_or_default() {
     let node = Node::start(&[]);
-    let bare_tools = |args: &[&str]| run(node.tools().command("vsctl").env_remove("VSCTL_ENDPOINT").args(args));
+    let bare_tools =
+        |args: &[&str]| run(node.tools().command("vsctl").env_remove("VSCTL_ENDPOINT").args(args));
     let origin_of = |args: &[&str]| {
-        let view = bare_tools(&[&["config", "view", "--origin", "-o", "json"], args].concat()).ok().json();
+        let view =
+            bare_tools(&[&["config", "view", "--origin", "-o", "json"], args].concat()).ok().json();
         let items = view["items"].as_array().expect("items are a list").clone();
-        let item = items.into_iter().find(|item| item["key"] == "endpoints").expect("endpoints are listed");
+        let item = items
+            .into_iter()
+            .find(|item| item["key"] == "endpoints")
+            .expect("endpoints are listed");
         ["value", "origin"].map(|key| item[key].as_str().expect("the value is text").to_owned())
     };
     assert_eq!(origin_of(&[]), ["127.0.0.1:7400", "default"]);

@@ -14,8 +14,10 @@ use vs_tests::{
 fn make_files(node: &Node, paths: &[&str]) {
     for (number, path) in (1..).zip(paths) {
         let path = node.tools().home().join(path);
-        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("the folder is created");
-        fs::rename(numbered(Clip::Short, number, &node.work_dir()), path).expect("the file is moved");
+        fs::create_dir_all(path.parent().expect("it is in a folder"))
+            .expect("the folder is created");
+        fs::rename(numbered(Clip::Short, number, &node.work_dir()), path)
+            .expect("the file is moved");
     }
 }
 
@@ -27,7 +29,8 @@ fn titles(tools: &Tools, args: &[&str]) -> Vec<Value> {
 fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let node = Node::start(&[]);
     let (tools, release) = (node.tools(), "City.Lights.1931.1080p.BluRay.x264-GRP");
-    let files = [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
+    let files =
+        [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
     make_files(&node, &files);
     let _ =
         tools.shell("cp in/City* in/copy.mp4 && echo text > in/notes.txt && head -c 999 /dev/zero > in/bad.mkv").ok();
@@ -47,11 +50,15 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
         assert_eq!(titles(tools, search), ["City Lights (1931)"]);
     }
     tools.vsctl(&["ls"]).says(&["genre=silent seen"]);
-    assert_eq!(tools.vsctl(&["tags", "-q"]).out(), "folder=Heat (1995)\nfolder=Up (2009)\ngenre=silent\nseen\n");
+    assert_eq!(
+        tools.vsctl(&["tags", "-q"]).out(),
+        "folder=Heat (1995)\nfolder=Up (2009)\ngenre=silent\nseen\n"
+    );
     tools.vsctl(&["play", "x"]).fails(2, "VS-E0201").says(&["vsplay ID"]);
 
-    let assert_file =
-        |path: &str, nth: usize| assert_eq!(sha256(&tools.home().join(path)), sha256(&tools.home().join(files[nth])));
+    let assert_file = |path: &str, nth: usize| {
+        assert_eq!(sha256(&tools.home().join(path)), sha256(&tools.home().join(files[nth])))
+    };
     let _ = tools.vsctl(&["download", "Heat (1995)", "Up (2009)", "--force"]).ok();
     assert_file("Heat (1995)/Heat (1995).mkv", 1);
     assert_file("Up (2009)/Up (2009).mkv", 2);
@@ -69,10 +76,18 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     assert_file("out/Heat (1995).mkv", 1);
     assert_file("out/Heat (1995) (2).mkv", 2);
     assert_eq!(tools.shell("find out -type f").out().lines().count(), 4);
-    assert_eq!(tools.shell("cat out/*.part | wc -c").out(), "1000\n", "the file of another program");
-    let _ =
-        tools.vsctl(&["download", &format!("{release}.mp4"), "movie.mkv", "--force"]).says(&["more than one video"]);
-    tools.vsctl(&["purge", release, "--yes"]).fails(5, "VS-E0501").says(&[&format!("vsctl purge {city}")]);
+    assert_eq!(
+        tools.shell("cat out/*.part | wc -c").out(),
+        "1000\n",
+        "the file of another program"
+    );
+    let _ = tools
+        .vsctl(&["download", &format!("{release}.mp4"), "movie.mkv", "--force"])
+        .says(&["more than one video"]);
+    tools
+        .vsctl(&["purge", release, "--yes"])
+        .fails(5, "VS-E0501")
+        .says(&[&format!("vsctl purge {city}")]);
 }
 
 #[test]
@@ -85,7 +100,9 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
         (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted"),
     ] {
         let mut command = tools.command("vsctl");
-        command.args(["-e", node.addr(), "upload", "--tag", "a b", "--bwlimit", "80KiB/s"]).args(args);
+        command
+            .args(["-e", node.addr(), "upload", "--tag", "a b", "--bwlimit", "80KiB/s"])
+            .args(args);
         let upload = program::start(&mut command, None);
         let is_partly_there = |session: &Value| {
             session["file_name"] == name
@@ -111,14 +128,21 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
         assert!(!shown.out().contains("replicas"), "{shown}");
     }
     assert_eq!(tools.show(&id)["redundancy"]["degraded"], 0);
-    let space = |key: &str| tools.vsctl(&["df", "--json"]).ok().json()[key].as_u64().expect("it is a number");
+    let space = |key: &str| {
+        tools.vsctl(&["df", "--json"]).ok().json()[key].as_u64().expect("it is a number")
+    };
     assert_eq!((space("uploaded_bytes"), space("trash_bytes")), (Clip::Short.bytes(), 0));
     let stored = space("stored_bytes");
     assert!(stored == space("original_bytes") + space("track_bytes") && space("reserve_bytes") > 0);
 
-    let twin = tools.try_upload(&file, &["--title", "Twin", "--on-duplicate", "new", "--redundancy", "erasure"]);
+    let twin = tools.try_upload(
+        &file,
+        &["--title", "Twin", "--on-duplicate", "new", "--redundancy", "erasure"],
+    );
     twin.ok().says(&["a duplicate shares", "vsctl redundancy set"]);
-    tools.vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"]).says(&["same bytes as Twin: First"]);
+    tools
+        .vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"])
+        .says(&["same bytes as Twin: First"]);
     let _ = tools.vsctl(&["repair", "pause"]).ok();
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:1"])
@@ -126,7 +150,8 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
         .says(&["replicate(3) is being changed to replicate(1)"]);
     let shown = tools.show("First");
     assert!(
-        shown["scheme"] == "replicate(1)" || shown["note"].to_string().contains("being changed to replicate(1): "),
+        shown["scheme"] == "replicate(1)"
+            || shown["note"].to_string().contains("being changed to replicate(1): "),
         "{shown}"
     );
     tools.vsctl(&["purge", "Twin", "--yes"]).ok().says(&["no disk space comes back"]);
@@ -153,7 +178,9 @@ fn names_and_dates_survive_other_spellings_and_the_trash() {
     let _ = tools.vsctl(&["upload", "b.mp4"]).ok();
     for typed in ["Café Straße", "CAFÉ STRASSE"] {
         assert_eq!(tools.show(typed)["title"], of_a_mac);
-        for search in [typed, &format!("--filter=title={typed}"), &format!("--filter=title~{typed}")] {
+        for search in
+            [typed, &format!("--filter=title={typed}"), &format!("--filter=title~{typed}")]
+        {
             assert_eq!(titles(tools, &["ls", search]), [of_a_mac]);
         }
     }
@@ -179,7 +206,9 @@ fn a_pipe_gets_every_item_of_a_list() {
     let node = Node::start(&[]);
     let tools = node.tools();
     make_files(&node, &["a.mp4", "b.mp4"]);
-    let _ = tools.vsctl(&[&["upload", "--on-duplicate", "new"], &["a.mp4", "b.mp4"].repeat(52)[..]].concat()).ok();
+    let _ = tools
+        .vsctl(&[&["upload", "--on-duplicate", "new"], &["a.mp4", "b.mp4"].repeat(52)[..]].concat())
+        .ok();
     for list in [
         &["ls", "-q"][..],
         &["ls", "-o", "jsonl", "--sort", "title"],
@@ -211,7 +240,13 @@ fn a_recording_is_refused_before_its_first_byte_is_sent() {
 #[test]
 fn an_ipv6_address_without_brackets_is_answered_with_them() {
     let node = Node::start(&[]);
-    for line in ["vsctl ls -e", "vsplay x -e", "vsctl context add home", "vsd serve --join", "vsd serve --listen"] {
+    for line in [
+        "vsctl ls -e",
+        "vsplay x -e",
+        "vsctl context add home",
+        "vsd serve --join",
+        "vsd serve --listen",
+    ] {
         node.tools().shell(&format!("{line} ::1:7400")).says(&["write `[::1]:7400`"]);
     }
 }

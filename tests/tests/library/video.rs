@@ -82,7 +82,8 @@ const REPORT_KEYS: &[&str] = &[
     "nodes",
     "tracks",
 ];
-const REPORT_NODE_KEYS: &[&str] = &["id", "score", "latency_ms", "bandwidth_mbps", "reliability", "chunks", "share"];
+const REPORT_NODE_KEYS: &[&str] =
+    &["id", "score", "latency_ms", "bandwidth_mbps", "reliability", "chunks", "share"];
 /// Samples of one AAC frame: decoders may or may not drop the priming.
 const AAC_FRAME: u64 = 1024;
 
@@ -90,35 +91,62 @@ const AAC_FRAME: u64 = 1024;
 #[track_caller]
 fn track<'a>(of: &'a Value, name: &str) -> &'a Value {
     let tracks = of["tracks"].as_array().expect("tracks are a list");
-    tracks.iter().find(|track| track["name"] == name).unwrap_or_else(|| panic!("no track {name}: {of}"))
+    tracks
+        .iter()
+        .find(|track| track["name"] == name)
+        .unwrap_or_else(|| panic!("no track {name}: {of}"))
 }
 
 #[test]
 fn a_video_is_uploaded_listed_downloaded_and_played() {
     let node = Node::start(&[]);
     let (tools, file) = (node.tools(), Clip::Standard.path());
-    let flags = ["--title", "Test Card", "--description", "colours", "--tag", "genre=short", "--tag", "new"];
+    let flags = [
+        "--title",
+        "Test Card",
+        "--description",
+        "colours",
+        "--tag",
+        "genre=short",
+        "--tag",
+        "new",
+    ];
     let video = tools.upload(&file, &flags);
     assert_eq!(keys(&video.report), UPLOAD_KEYS);
-    assert_eq!((&video.report["status"], &video.report["deduplicated"]), (&"ready".into(), &false.into()));
+    assert_eq!(
+        (&video.report["status"], &video.report["deduplicated"]),
+        (&"ready".into(), &false.into())
+    );
     assert_eq!(video.report["sha256"], sha256(&file).as_str());
     assert_eq!(video.report["bytes"], Clip::Standard.bytes());
 
     let listed = tools.ls(&[]);
     assert_eq!(listed.len(), 1);
     assert_eq!(keys(&listed[0]), LS_KEYS);
-    let row = ["title", "status", "scheme"].map(|key| listed[0][key].as_str().expect("the value is text"));
+    let row = ["title", "status", "scheme"]
+        .map(|key| listed[0][key].as_str().expect("the value is text"));
     assert_eq!(row, ["Test Card", "ready", "replicate(3)"]);
-    assert!(listed[0]["duration_ms"].as_u64().is_some_and(|ms| (11_900..12_200).contains(&ms)), "{listed:?}");
+    assert!(
+        listed[0]["duration_ms"].as_u64().is_some_and(|ms| (11_900..12_200).contains(&ms)),
+        "{listed:?}"
+    );
 
     let shown = tools.show(&video.id);
     assert!(LS_KEYS.iter().all(|key| shown.get(key).is_some()), "{shown}");
     assert_eq!(shown["tags"], serde_json::json!({ "genre": "short", "new": "" }));
-    assert_eq!((&shown["description"], &shown["sha256"]), (&"colours".into(), &video.report["sha256"]));
-    let sum: u64 =
-        shown["tracks"].as_array().expect("tracks are a list").iter().filter_map(|track| track["bytes"].as_u64()).sum();
+    assert_eq!(
+        (&shown["description"], &shown["sha256"]),
+        (&"colours".into(), &video.report["sha256"])
+    );
+    let sum: u64 = shown["tracks"]
+        .as_array()
+        .expect("tracks are a list")
+        .iter()
+        .filter_map(|track| track["bytes"].as_u64())
+        .sum();
     assert_eq!(shown["logical_bytes"], sum, "it is the sum of all tracks with the original");
-    let [healthy, degraded, missing] = ["healthy", "degraded", "missing"].map(|key| shown["redundancy"][key].as_u64());
+    let [healthy, degraded, missing] =
+        ["healthy", "degraded", "missing"].map(|key| shown["redundancy"][key].as_u64());
     assert_eq!(healthy.zip(degraded).map(|(a, b)| a + b), Some(data_chunks(&shown)), "{shown}");
     assert_eq!(missing, Some(0), "{shown}");
 
@@ -128,7 +156,8 @@ fn a_video_is_uploaded_listed_downloaded_and_played() {
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
     let folder = node.work_dir().join("downloads");
     fs::create_dir(&folder).expect("the folder is created");
-    let _ = program::run(tools.command("vsctl").args(["download", "@last"]).current_dir(&folder)).ok();
+    let _ =
+        program::run(tools.command("vsctl").args(["download", "@last"]).current_dir(&folder)).ok();
     assert_eq!(
         sha256(&folder.join(file.file_name().expect("the path has a name"))),
         sha256(&file),
@@ -144,10 +173,12 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
     fs::create_dir(&folder).expect("the folder is created");
     let report_path = node.work_dir().join("report.json");
     let paths = [&folder, &report_path].map(|path| path.to_str().expect("the path is UTF-8"));
-    let output = tools.vsplay(&[id, "--headless", "--no-clock", "-O", paths[0], "--report", paths[1]]).ok();
+    let output =
+        tools.vsplay(&[id, "--headless", "--no-clock", "-O", paths[0], "--report", paths[1]]).ok();
     assert!(output.stdout.is_empty(), "{output}");
     let report: Value =
-        serde_json::from_slice(&fs::read(&report_path).expect("the file is readable")).expect("it is JSON");
+        serde_json::from_slice(&fs::read(&report_path).expect("the file is readable"))
+            .expect("it is JSON");
     assert_eq!(keys(&report), REPORT_KEYS);
     assert_eq!(keys(&report["nodes"][0]), REPORT_NODE_KEYS);
     assert_eq!(report["nodes"][0]["id"], "n1");
@@ -161,12 +192,21 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
         let file = folder.join(file);
         let (played, stored) = (track(&report, name), track(shown, name));
         assert_eq!(keys(played), ["name", "sha256", "bytes"]);
-        assert_eq!((&played["sha256"], &played["bytes"]), (&stored["sha256"], &stored["bytes"]), "{name}");
+        assert_eq!(
+            (&played["sha256"], &played["bytes"]),
+            (&stored["sha256"], &stored["bytes"]),
+            "{name}"
+        );
         assert_eq!(stored["sha256"], sha256(&file).as_str(), "{name}");
         let (actual, expected) = (decode(&file, 0, kind), decode(source, stream, kind));
         assert_eq!((actual.code, &actual.messages), (0, &expected.messages), "{name}");
         let priming = if kind == "audio" { AAC_FRAME } else { 0 };
-        assert!(actual.count.abs_diff(expected.count) <= priming, "{name}: {} of {}", actual.count, expected.count);
+        assert!(
+            actual.count.abs_diff(expected.count) <= priming,
+            "{name}: {} of {}",
+            actual.count,
+            expected.count
+        );
     }
 }
 
@@ -178,7 +218,11 @@ fn uploading_the_same_bytes_again_returns_the_same_video() {
     let again = tools.upload(&file, &["--title", "two"]);
     assert_eq!((&again.id, &again.report["deduplicated"]), (&first.id, &true.into()));
     let quiet = tools.vsctl(&["upload", "-q", file.to_str().expect("the path is UTF-8")]).ok();
-    assert_eq!((quiet.out(), quiet.err.as_str()), (format!("{}\n", first.id), ""), "--quiet prints only the id");
+    assert_eq!(
+        (quiet.out(), quiet.err.as_str()),
+        (format!("{}\n", first.id), ""),
+        "--quiet prints only the id"
+    );
     let mut command = tools.command("vsctl");
     let bytes = fs::read(&file).expect("the file is readable");
     let piped = program::run_with(command.args(["upload", "-q", "-"]), &bytes).ok();
@@ -208,8 +252,12 @@ fn a_video_without_its_original_still_plays() {
     let tools = node.tools();
     let video = tools.upload(&Clip::Standard.path(), &["--keep-original=false"]);
     let shown = tools.show(&video.id);
-    let names: Vec<_> =
-        shown["tracks"].as_array().expect("tracks are a list").iter().map(|track| &track["name"]).collect();
+    let names: Vec<_> = shown["tracks"]
+        .as_array()
+        .expect("tracks are a list")
+        .iter()
+        .map(|track| &track["name"])
+        .collect();
     assert_eq!(names, ["v0", "a0"]);
     let dest = node.work_dir().join("x.mp4");
     let dest_text = dest.to_str().expect("the path is UTF-8");
@@ -226,13 +274,18 @@ fn a_video_without_its_original_still_plays() {
 fn a_removed_video_can_be_restored_until_it_is_purged() {
     let node = Node::start(&[]);
     let tools = node.tools();
-    let (one, two) = (numbered(Clip::Short, 1, &node.work_dir()), numbered(Clip::Short, 2, &node.work_dir()));
-    let (one, two) = (tools.upload(&one, &["--title", "one"]), tools.upload(&two, &["--title", "two"]));
+    let (one, two) =
+        (numbered(Clip::Short, 1, &node.work_dir()), numbered(Clip::Short, 2, &node.work_dir()));
+    let (one, two) =
+        (tools.upload(&one, &["--title", "one"]), tools.upload(&two, &["--title", "two"]));
     let plan = tools.vsctl(&["rm", &one.id, "--dry-run"]).ok();
     assert!(plan.out().contains("plan:") && tools.ls(&[]).len() == 2, "{plan}");
 
     let removed = tools.vsctl(&["rm", "one", &two.id]).ok();
-    assert!(removed.err.contains("vsctl video restore"), "it names the command to undo it: {removed}");
+    assert!(
+        removed.err.contains("vsctl video restore"),
+        "it names the command to undo it: {removed}"
+    );
     assert!(tools.ls(&[]).is_empty());
     let trashed = tools.ls(&["--filter", "status=trashed"]);
     assert_eq!(trashed.len(), 2, "{trashed:?}");
@@ -286,11 +339,16 @@ fn trashed_videos_are_purged_after_the_configured_time() {
     let removed = tools.upload(&numbered(Clip::Short, 2, &node.work_dir()), &[]);
     let _ = tools.vsctl(&["settings", "set", "trash.keep", "2s"]).ok();
     let settings = tools.vsctl(&["settings", "ls", "-o", "json"]).ok().json();
-    let setting =
-        settings["items"].as_array().expect("items are a list").iter().find(|item| item["name"] == "trash.keep");
+    let setting = settings["items"]
+        .as_array()
+        .expect("items are a list")
+        .iter()
+        .find(|item| item["name"] == "trash.keep");
     assert_eq!(setting.map(|setting| &setting["value_ms"]), Some(&2_000.into()), "{settings}");
     let _ = tools.vsctl(&["rm", &removed.id]).ok();
-    wait_for("the trash to be emptied", || tools.ls(&["--filter", "status=trashed"]).is_empty().then_some(()));
+    wait_for("the trash to be emptied", || {
+        tools.ls(&["--filter", "status=trashed"]).is_empty().then_some(())
+    });
     tools.vsctl(&["show", &removed.id]).fails(5, "VS-E0501");
     tools.vsctl(&["video", "restore", &removed.id]).fails(5, "VS-E0501");
     assert_eq!(
@@ -310,8 +368,11 @@ fn lists_have_formats_sorting_filters_and_pages() {
         let _ = tools.upload(&numbered(Clip::Short, number, &node.work_dir()), &["--title", title]);
     }
     let output = |flags: &[&str]| tools.vsctl(&[&["ls", "--sort", "title"], flags].concat()).ok();
-    let ids: Vec<_> =
-        tools.ls(&["--sort", "title"]).iter().map(|v| v["id"].as_str().expect("the id is text").to_owned()).collect();
+    let ids: Vec<_> = tools
+        .ls(&["--sort", "title"])
+        .iter()
+        .map(|v| v["id"].as_str().expect("the id is text").to_owned())
+        .collect();
     assert_eq!(output(&["-o", "name"]).out(), ids.join("\n") + "\n");
     assert_eq!(output(&["-q"]).out(), ids.join("\n") + "\n");
     let document = output(&["--json"]).json();
@@ -322,16 +383,30 @@ fn lists_have_formats_sorting_filters_and_pages() {
     let csv = output(&["-o", "csv"]).out();
     assert_eq!(csv.lines().next(), Some(LS_KEYS.join(",").as_str()));
     assert!(csv.contains(",\"b, \"\"quoted\"\"\","), "{csv}");
-    assert!(output(&["-o", "yaml"]).out().starts_with("items:\n- id: "), "{}", output(&["-o", "yaml"]));
+    assert!(
+        output(&["-o", "yaml"]).out().starts_with("items:\n- id: "),
+        "{}",
+        output(&["-o", "yaml"])
+    );
     let table = output(&[]).out();
     assert_eq!((table.lines().count(), table.contains('\x1b')), (4, false), "{table}");
-    assert!(table.starts_with("ID ") && output(&["--color", "always"]).out().contains("\x1b["), "{table}");
+    assert!(
+        table.starts_with("ID ") && output(&["--color", "always"]).out().contains("\x1b["),
+        "{table}"
+    );
     assert_eq!(output(&["--no-headers"]).out().lines().count(), 3);
     assert!(output(&["-o", "wide"]).out().contains(&ids[0]), "wide tables have whole ids");
-    assert_eq!(output(&["--columns", "title", "-o", "csv"]).out(), "title\na\n\"b, \"\"quoted\"\"\"\nc\n");
+    assert_eq!(
+        output(&["--columns", "title", "-o", "csv"]).out(),
+        "title\na\n\"b, \"\"quoted\"\"\"\nc\n"
+    );
 
     let titles = |flags: &[&str]| -> Vec<String> {
-        tools.ls(flags).iter().map(|video| video["title"].as_str().expect("the title is text").to_owned()).collect()
+        tools
+            .ls(flags)
+            .iter()
+            .map(|video| video["title"].as_str().expect("the title is text").to_owned())
+            .collect()
     };
     assert_eq!(titles(&["--sort", "-title"]), ["c", "b, \"quoted\"", "a"]);
     assert_eq!(titles(&["--filter", "title=c,status=ready"]), ["c"]);
@@ -339,8 +414,12 @@ fn lists_have_formats_sorting_filters_and_pages() {
     for sort in [&[][..], &["--sort", "title"]] {
         let (mut ids_seen, mut token) = (Vec::new(), None::<String>);
         loop {
-            let more: Vec<_> = token.iter().flat_map(|token| ["--page-token", token.as_str()]).collect();
-            let page = tools.vsctl(&[&["ls", "-o", "json", "--limit", "2"], sort, &more].concat()).ok().json();
+            let more: Vec<_> =
+                token.iter().flat_map(|token| ["--page-token", token.as_str()]).collect();
+            let page = tools
+                .vsctl(&[&["ls", "-o", "json", "--limit", "2"], sort, &more].concat())
+                .ok()
+                .json();
             ids_seen.extend(
                 page["items"]
                     .as_array()
@@ -358,7 +437,9 @@ fn lists_have_formats_sorting_filters_and_pages() {
         all.sort();
         assert_eq!(ids_seen, all, "every video is listed once: {sort:?}");
     }
-    for (flags, code) in [(["--filter", "colour=red"], 2), (["--sort", "colour"], 2), (["--page-token", "x"], 2)] {
+    for (flags, code) in
+        [(["--filter", "colour=red"], 2), (["--sort", "colour"], 2), (["--page-token", "x"], 2)]
+    {
         tools.vsctl(&[&["ls"], &flags[..]].concat()).fails(code, "VS-E0201");
     }
 }
@@ -370,18 +451,26 @@ fn nodes_status_and_versions_are_shown() {
     let nodes = tools.vsctl(&["node", "ls", "-o", "json"]).ok().json();
     let item = &nodes["items"][0];
     assert_eq!(keys(item), NODE_KEYS);
-    assert_eq!(item["roles"], serde_json::json!(["metadata", "storage", "uploader", "gateway", "worker"]));
-    let row = ["id", "addr", "zone", "state"].map(|key| item[key].as_str().expect("the value is text"));
+    assert_eq!(
+        item["roles"],
+        serde_json::json!(["metadata", "storage", "uploader", "gateway", "worker"])
+    );
+    let row =
+        ["id", "addr", "zone", "state"].map(|key| item[key].as_str().expect("the value is text"));
     assert_eq!(row, ["n1", node.addr(), "cellar", "up"]);
     assert_eq!((&item["leader"], nodes["items"].as_array().map(Vec::len)), (&true.into(), Some(1)));
     assert!(
-        item["latency_ms"].is_u64() && item["disk_total_bytes"].as_u64() > item["disk_used_bytes"].as_u64(),
+        item["latency_ms"].is_u64()
+            && item["disk_total_bytes"].as_u64() > item["disk_used_bytes"].as_u64(),
         "{item}"
     );
 
     let status = tools.vsctl(&["status", "--json"]).ok().json();
     assert_eq!(keys(&status["cluster"]), CLUSTER_KEYS);
-    assert_eq!((&status["cluster"]["leader"], &status["cluster"]["voters"]), (&"n1".into(), &1.into()));
+    assert_eq!(
+        (&status["cluster"]["leader"], &status["cluster"]["voters"]),
+        (&"n1".into(), &1.into())
+    );
     assert_eq!(status["cluster"]["members"][0]["addr"], node.addr());
     let screen = tools.vsctl(&["status"]).ok().out();
     assert!(screen.contains(node.addr()) && screen.contains("n1 (leader)"), "{screen}");
@@ -389,7 +478,10 @@ fn nodes_status_and_versions_are_shown() {
     assert!(stale.out().is_empty() || stale.out().starts_with("ID"), "{stale}");
     for program in ["vsd", "vsctl", "vsplay"] {
         let version = program::run(tools.command(program).arg("--version")).ok().out();
-        assert!(version.starts_with(&format!("{program} {} (", env!("CARGO_PKG_VERSION"))), "{version}");
+        assert!(
+            version.starts_with(&format!("{program} {} (", env!("CARGO_PKG_VERSION"))),
+            "{version}"
+        );
     }
 }
 
@@ -399,8 +491,12 @@ fn standard_input_of_unknown_length_is_uploaded() {
     let tools = node.tools();
     let bytes = fs::read(Clip::Heavy.path()).expect("the file is readable");
     let mut command = tools.command("vsctl");
-    let output =
-        program::run_with(command.args(["upload", "-", "--title", "From a pipe", "-o", "json"]), &bytes).ok().json();
+    let output = program::run_with(
+        command.args(["upload", "-", "--title", "From a pipe", "-o", "json"]),
+        &bytes,
+    )
+    .ok()
+    .json();
     let id = output["items"][0]["video_id"].as_str().expect("the id is text").to_owned();
     assert_eq!(tools.show(&id)["title"], "From a pipe");
     let mut command = tools.command("vsctl");
@@ -417,17 +513,38 @@ fn one_command_uploads_many_files() {
     let tools = node.tools();
     let folder = node.work_dir().join("videos");
     fs::create_dir_all(folder.join("series")).expect("the folder is created");
-    for (number, name) in
-        [(1, "one.mp4"), (2, "series/two.mp4"), (3, "series/three.mp4"), (4, "series/not this one.mp4")]
-    {
-        fs::rename(numbered(Clip::Short, number, &node.work_dir()), folder.join(name)).expect("the file is renamed");
+    for (number, name) in [
+        (1, "one.mp4"),
+        (2, "series/two.mp4"),
+        (3, "series/three.mp4"),
+        (4, "series/not this one.mp4"),
+    ] {
+        fs::rename(numbered(Clip::Short, number, &node.work_dir()), folder.join(name))
+            .expect("the file is renamed");
     }
     fs::write(folder.join("notes.txt"), "no video").expect("the file is written");
     fs::write(folder.join("broken.mp4"), "no video either").expect("the file is written");
     let (path, ids) = (folder.to_str().expect("the path is UTF-8"), node.work_dir().join("ids"));
-    let all = ["upload", "-r", path, "--include", "*.mp4", "--exclude", "series/not*", "-j", "2", "-o", "jsonl"];
-    let output = tools
-        .vsctl(&[&all[..], &["--continue-on-error", "--id-file", ids.to_str().expect("the path is UTF-8")]].concat());
+    let all = [
+        "upload",
+        "-r",
+        path,
+        "--include",
+        "*.mp4",
+        "--exclude",
+        "series/not*",
+        "-j",
+        "2",
+        "-o",
+        "jsonl",
+    ];
+    let output = tools.vsctl(
+        &[
+            &all[..],
+            &["--continue-on-error", "--id-file", ids.to_str().expect("the path is UTF-8")],
+        ]
+        .concat(),
+    );
     assert_eq!(output.code, 9, "{output}");
     output.fails(9, "VS-E0901");
     let lines = output.json_lines();
@@ -435,16 +552,29 @@ fn one_command_uploads_many_files() {
     assert!(lines.iter().all(|line| keys(line) == UPLOAD_KEYS), "{output}");
     let rejected: Vec<_> = lines.iter().filter(|line| line["status"] == "rejected").collect();
     assert_eq!(rejected.len(), 1, "{output}");
-    assert_eq!((&rejected[0]["code"], &rejected[0]["video_id"]), (&"VS-E0102".into(), &Value::Null));
-    assert!(rejected[0]["path"].as_str().is_some_and(|path| path.ends_with("broken.mp4")), "{output}");
-    let mut written: Vec<_> =
-        fs::read_to_string(&ids).expect("the file is readable").lines().map(str::to_owned).collect();
-    let mut listed: Vec<_> =
-        tools.ls(&[]).iter().map(|video| video["id"].as_str().expect("the id is text").to_owned()).collect();
+    assert_eq!(
+        (&rejected[0]["code"], &rejected[0]["video_id"]),
+        (&"VS-E0102".into(), &Value::Null)
+    );
+    assert!(
+        rejected[0]["path"].as_str().is_some_and(|path| path.ends_with("broken.mp4")),
+        "{output}"
+    );
+    let mut written: Vec<_> = fs::read_to_string(&ids)
+        .expect("the file is readable")
+        .lines()
+        .map(str::to_owned)
+        .collect();
+    let mut listed: Vec<_> = tools
+        .ls(&[])
+        .iter()
+        .map(|video| video["id"].as_str().expect("the id is text").to_owned())
+        .collect();
     written.sort();
     listed.sort();
     assert_eq!((written.len(), &written), (3, &listed));
-    let single = tools.vsctl(&["upload", folder.join("broken.mp4").to_str().expect("the path is UTF-8")]);
+    let single =
+        tools.vsctl(&["upload", folder.join("broken.mp4").to_str().expect("the path is UTF-8")]);
     single.fails(1, "VS-E0102");
     node.await_clean();
 }
@@ -455,13 +585,30 @@ fn every_audio_and_subtitle_language_can_be_played() {
     let (tools, file) = (node.tools(), Clip::Bilingual.path());
     let video = tools.upload(&file, &[]);
     let shown = tools.show(&video.id);
-    let described: Vec<_> = shown["tracks"].as_array().expect("tracks are a list").iter().map(describe).collect();
-    let expected =
-        ["original ", "video h264", "audio aac eng", "audio aac deu", "subtitle webvtt eng", "subtitle webvtt deu"];
-    assert!(described.iter().zip(expected).all(|(track, start)| track.starts_with(start)), "{described:?}");
+    let described: Vec<_> =
+        shown["tracks"].as_array().expect("tracks are a list").iter().map(describe).collect();
+    let expected = [
+        "original ",
+        "video h264",
+        "audio aac eng",
+        "audio aac deu",
+        "subtitle webvtt eng",
+        "subtitle webvtt deu",
+    ];
+    assert!(
+        described.iter().zip(expected).all(|(track, start)| track.starts_with(start)),
+        "{described:?}"
+    );
     let play = |flags: &[&str], out: &Path| {
-        let common =
-            [&video.id, "--headless", "--no-clock", "--report", "-", "-O", out.to_str().expect("the path is UTF-8")];
+        let common = [
+            &video.id,
+            "--headless",
+            "--no-clock",
+            "--report",
+            "-",
+            "-O",
+            out.to_str().expect("the path is UTF-8"),
+        ];
         let report = tools.vsplay(&[&common[..], flags].concat()).ok().json();
         let names = report["tracks"]
             .as_array()
@@ -472,7 +619,11 @@ fn every_audio_and_subtitle_language_can_be_played() {
     };
     let out = node.work_dir().join("out");
     assert_eq!(play(&["--video", "off", "--audio", "deu"], &out), ["a1"]);
-    assert_eq!(decode(&out, 0, "audio").count / 44_100, 4, "the German track keeps its sample rate");
+    assert_eq!(
+        decode(&out, 0, "audio").count / 44_100,
+        4,
+        "the German track keeps its sample rate"
+    );
     assert_eq!(streams(&out)[0]["sample_rate"], "44100");
     assert_eq!(play(&["--audio", "off", "-Q", "v0"], &out), ["v0"]);
     for (language, stream) in [("eng", 3), ("deu", 4)] {
@@ -483,8 +634,11 @@ fn every_audio_and_subtitle_language_can_be_played() {
     let folder = node.work_dir().join("all");
     fs::create_dir(&folder).expect("the folder is created");
     assert_eq!(play(&["--subs", "deu"], &folder), ["v0", "a0", "s1"]);
-    let mut names: Vec<_> =
-        fs::read_dir(&folder).expect("the folder is readable").flatten().map(|entry| entry.file_name()).collect();
+    let mut names: Vec<_> = fs::read_dir(&folder)
+        .expect("the folder is readable")
+        .flatten()
+        .map(|entry| entry.file_name())
+        .collect();
     names.sort();
     assert_eq!(names, ["a0.m4a", "s1.vtt", "v0.mp4"]);
     tools.vsplay(&[&video.id, "--headless", "--audio", "fra"]).fails(5, "VS-E0501");
@@ -502,21 +656,33 @@ fn an_old_codec_is_transcoded_frame_by_frame() {
     let video = tools.upload(&file, &[]);
     let shown = tools.show(&video.id);
     let (video_track, audio) = (track(&shown, "v0"), track(&shown, "a0"));
-    assert_eq!((&video_track["codec"], &video_track["transcoded_from"]), (&"h264".into(), &"mpeg4".into()));
+    assert_eq!(
+        (&video_track["codec"], &video_track["transcoded_from"]),
+        (&"h264".into(), &"mpeg4".into())
+    );
     assert_eq!(
         (&audio["codec"], &audio["transcoded_from"]),
         (&"mp3".into(), &Value::Null),
         "CMAF supports MP3, so it is copied"
     );
     let out = node.work_dir().join("v0.mp4");
-    let _ = tools.vsctl(&["download", &video.id, out.to_str().expect("the path is UTF-8"), "--track", "v0"]).ok();
+    let _ = tools
+        .vsctl(&["download", &video.id, out.to_str().expect("the path is UTF-8"), "--track", "v0"])
+        .ok();
     let (actual, expected) = (decode(&out, 0, "video"), decode(&file, 0, "video"));
-    assert_eq!((actual.code, actual.count, &actual.messages), (0, expected.count, &expected.messages));
+    assert_eq!(
+        (actual.code, actual.count, &actual.messages),
+        (0, expected.count, &expected.messages)
+    );
     assert_eq!(streams(&out)[0]["pix_fmt"], "yuv420p");
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.avi")), sha256(&file));
     let song = tools.upload(&Clip::Song.path(), &[]);
     let played = tools.vsplay(&[&song.id, "--headless", "--no-clock", "--report", "-"]).ok().json();
-    assert_eq!(played["tracks"].as_array().map(Vec::len), Some(1), "a file with only sound plays: {played}");
+    assert_eq!(
+        played["tracks"].as_array().map(Vec::len),
+        Some(1),
+        "a file with only sound plays: {played}"
+    );
 }
 
 #[test]
@@ -531,7 +697,10 @@ fn when_segmenting_fails_the_original_is_kept_with_the_reason() {
     let id = row["video_id"].as_str().expect("the video has an id").to_owned();
     let shown = tools.show(&id);
     assert_eq!(shown["status"], "failed", "{shown}");
-    assert!(shown["note"].as_str().is_some_and(|note| !note.is_empty()), "it has the reason: {shown}");
+    assert!(
+        shown["note"].as_str().is_some_and(|note| !note.is_empty()),
+        "it has the reason: {shown}"
+    );
     assert_eq!(tools.download(&id, &node.work_dir().join("copy.mp4")), sha256(&file));
     let played = tools.vsplay(&[&id, "--headless", "--no-clock"]);
     assert!(played.code != 0 && played.error_code().is_some(), "{played}");
@@ -549,7 +718,8 @@ fn a_part_of_a_video_is_played() {
     let tools = node.tools();
     let video = tools.upload(&Clip::Standard.path(), &[]);
     let report = |flags: &[&str]| {
-        let output = tools.vsplay(&[&[&video.id, "--headless", "--no-clock", "--report", "-"], flags].concat());
+        let output = tools
+            .vsplay(&[&[&video.id, "--headless", "--no-clock", "--report", "-"], flags].concat());
         output.ok().json()
     };
     let (whole, part) = (report(&[]), report(&["--start", "0:11"]));
@@ -557,7 +727,9 @@ fn a_part_of_a_video_is_played() {
     assert!(part["played_ms"].as_u64().is_some_and(|ms| ms < 2_000), "{part}");
     assert!(report(&["--end", "1s"])["bytes_fetched"].as_u64() < whole["bytes_fetched"].as_u64());
     let mut command = tools.command("vsplay");
-    let output = program::run(command.args([&video.id, "--headless", "--no-clock", "--status-json", "-"])).ok();
+    let output =
+        program::run(command.args([&video.id, "--headless", "--no-clock", "--status-json", "-"]))
+            .ok();
     let states = output.json_lines();
     assert_eq!(states.last().map(|state| &state["state"]), Some(&"ended".into()), "{output}");
 }
@@ -579,11 +751,19 @@ fn damaged_chunks_are_detected_and_not_returned() {
     node.restart();
     let tools = node.tools();
     let dest = node.work_dir().join("copy.mp4");
-    tools.vsctl(&["download", &video.id, dest.to_str().expect("the path is UTF-8")]).fails(8, "VS-E0801");
+    tools
+        .vsctl(&["download", &video.id, dest.to_str().expect("the path is UTF-8")])
+        .fails(8, "VS-E0801");
     assert!(!dest.exists(), "an incomplete download does not have the final name");
     let out = node.work_dir().join("out.mp4");
     tools
-        .vsplay(&[&video.id, "--headless", "--no-clock", "-O", out.to_str().expect("the path is UTF-8")])
+        .vsplay(&[
+            &video.id,
+            "--headless",
+            "--no-clock",
+            "-O",
+            out.to_str().expect("the path is UTF-8"),
+        ])
         .fails(8, "VS-E0801");
     node.assert_alive();
 }
@@ -616,14 +796,20 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
         .spawn()
         .expect("script is installed");
     let screen = || String::from_utf8_lossy(&fs::read(&session).unwrap_or_default()).into_owned();
-    wait_for("the picture", || (screen().contains('▀') && screen().contains("Test Card")).then_some(()));
+    wait_for("the picture", || {
+        (screen().contains('▀') && screen().contains("Test Card")).then_some(())
+    });
     assert!(screen().contains("48;5;") || screen().contains("48;2;"), "the picture has colours");
     let mut input = child.stdin.take().expect("the stream is a pipe");
     std::io::Write::write_all(&mut input, b" q").expect("the player gets the keys");
-    let code =
-        wait_for("the player to quit", || child.try_wait().expect("a child can be waited for").map(program::code_of));
+    let code = wait_for("the player to quit", || {
+        child.try_wait().expect("a child can be waited for").map(program::code_of)
+    });
     assert_eq!(code, 0);
-    assert!(screen().contains("\x1b[?1049l") && screen().contains("\x1b[?25h"), "the terminal is restored");
+    assert!(
+        screen().contains("\x1b[?1049l") && screen().contains("\x1b[?25h"),
+        "the terminal is restored"
+    );
 }
 
 /// As in `vsctl ls | head -1`.
@@ -651,9 +837,17 @@ fn a_pipe_that_is_closed_early_is_no_error() {
         let (reader, writer) = std::io::pipe().expect("the pipe is created");
         drop(reader);
         let mut command = tools.command(program);
-        let ended = command.args(*args).stdin(std::process::Stdio::null()).stdout(writer).output().expect("it starts");
+        let ended = command
+            .args(*args)
+            .stdin(std::process::Stdio::null())
+            .stdout(writer)
+            .output()
+            .expect("it starts");
         let output = String::from_utf8_lossy(&ended.stderr).into_owned();
         assert_eq!(ended.status.code(), Some(0), "{program} {args:?}: {output}");
-        assert!(!output.contains("error:") && !output.contains("panicked"), "{program} {args:?}: {output}");
+        assert!(
+            !output.contains("error:") && !output.contains("panicked"),
+            "{program} {args:?}: {output}"
+        );
     }
 }

@@ -40,7 +40,8 @@ fn check_all(files: &[PathBuf], check: impl Fn(&Path, usize) -> Vec<String> + Sy
             scope.spawn(move || {
                 while let Some(file) = files.get(next.fetch_add(1, Ordering::SeqCst)) {
                     let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                    let of_file = check(file, worker).into_iter().map(|problem| format!("{name}: {problem}"));
+                    let of_file =
+                        check(file, worker).into_iter().map(|problem| format!("{name}: {problem}"));
                     problems.lock().expect("no check panicked").extend(of_file);
                 }
             });
@@ -82,11 +83,24 @@ fn check_real_videos(every_nth: usize) {
         }
         let shown = tools.show(&id);
         for (track, stream) in tracks_of(&shown, file, &mut problems) {
-            problems.extend(compare(&tools, &id, &track, file, stream, &work_dir.join(format!("track-{worker}"))));
+            problems.extend(compare(
+                &tools,
+                &id,
+                &track,
+                file,
+                stream,
+                &work_dir.join(format!("track-{worker}")),
+            ));
         }
         problems
     });
-    assert!(problems.is_empty(), "{} of {} files:\n{}", problems.len(), files.len(), problems.join("\n"));
+    assert!(
+        problems.is_empty(),
+        "{} of {} files:\n{}",
+        problems.len(),
+        files.len(),
+        problems.join("\n")
+    );
     node.assert_alive();
     node.await_clean();
 }
@@ -98,26 +112,33 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
     if described.len() != probed.len() {
         problems.push(format!("{} of {} streams are described", described.len(), probed.len()));
     }
-    let is_left_out =
-        |stream: &Value| stream["note"].as_str().is_some_and(|note| note.starts_with("kept in the original only"));
+    let is_left_out = |stream: &Value| {
+        stream["note"].as_str().is_some_and(|note| note.starts_with("kept in the original only"))
+    };
     let mut pairs = Vec::new();
     for kind in ["video", "audio", "subtitle"] {
-        let tracks = shown["tracks"].as_array().into_iter().flatten().filter(|track| track["kind"] == kind);
-        let of_kind = described
-            .iter()
-            .enumerate()
-            .filter(|(_, stream)| stream["kind"] == kind && !is_left_out(stream) && stream["note"] != "the poster");
+        let tracks =
+            shown["tracks"].as_array().into_iter().flatten().filter(|track| track["kind"] == kind);
+        let of_kind = described.iter().enumerate().filter(|(_, stream)| {
+            stream["kind"] == kind && !is_left_out(stream) && stream["note"] != "the poster"
+        });
         let tracks: Vec<_> = tracks.cloned().collect();
         let of_kind: Vec<_> = of_kind.map(|(no, _)| no).collect();
         if tracks.len() != of_kind.len() {
-            problems.push(format!("{} {kind} tracks of {} streams: {described:?}", tracks.len(), of_kind.len()));
+            problems.push(format!(
+                "{} {kind} tracks of {} streams: {described:?}",
+                tracks.len(),
+                of_kind.len()
+            ));
         }
         pairs.extend(tracks.into_iter().zip(of_kind));
     }
     // only streams that cannot be played may be left out: still pictures, bitmap subtitles, data
     for stream in described.iter().filter(|stream| is_left_out(stream)) {
         let is_playable = stream["kind"] == "audio"
-            || (stream["kind"] == "video" && stream["codec"] != "mjpeg" && stream["codec"] != "png");
+            || (stream["kind"] == "video"
+                && stream["codec"] != "mjpeg"
+                && stream["codec"] != "png");
         if is_playable {
             problems.push(format!("left out: {stream}"));
         }
@@ -126,16 +147,27 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
 }
 
 /// Differences between a track, played to a file, and its stream.
-fn compare(tools: &Tools, id: &str, track: &Value, file: &Path, stream: usize, out: &Path) -> Vec<String> {
-    let (name, kind) =
-        (track["name"].as_str().expect("the name is text"), track["kind"].as_str().expect("the kind is text"));
+fn compare(
+    tools: &Tools,
+    id: &str,
+    track: &Value,
+    file: &Path,
+    stream: usize,
+    out: &Path,
+) -> Vec<String> {
+    let (name, kind) = (
+        track["name"].as_str().expect("the name is text"),
+        track["kind"].as_str().expect("the kind is text"),
+    );
     let flags = match kind {
         "video" => ["-Q", name, "--audio", "off"].to_vec(),
         "audio" => ["--video", "off", "--audio", name].to_vec(),
         _ => ["--video", "off", "--audio", "off", "--subs", name].to_vec(),
     };
     let to = out.to_str().expect("the path is UTF-8");
-    let played = tools.vsplay(&[&[id, "--headless", "--no-clock", "--report", "-", "-O", to], &flags[..]].concat());
+    let played = tools.vsplay(
+        &[&[id, "--headless", "--no-clock", "--report", "-", "-O", to], &flags[..]].concat(),
+    );
     if played.code != 0 {
         return vec![format!("{name}: {played}")];
     }
@@ -153,9 +185,11 @@ fn compare(tools: &Tools, id: &str, track: &Value, file: &Path, stream: usize, o
     let (actual, expected) = (decode(out, 0, kind), decode(file, stream, kind));
     let new: Vec<_> = actual.messages.difference(&expected.messages).collect();
     if actual.code != 0 || !new.is_empty() {
-        problems.push(format!("{name}: decoding ends with {} and new messages {new:?}", actual.code));
+        problems
+            .push(format!("{name}: decoding ends with {} and new messages {new:?}", actual.code));
     }
-    let allowed = if kind == "audio" { tolerated_samples(track, &streams(file)[stream]) } else { 0 };
+    let allowed =
+        if kind == "audio" { tolerated_samples(track, &streams(file)[stream]) } else { 0 };
     if actual.count.abs_diff(expected.count) > allowed {
         problems.push(format!("{name}: {} of {} frames or samples", actual.count, expected.count));
     }
@@ -195,15 +229,17 @@ fn check_malformed_files(every_nth: usize) {
     let mut node = Node::start(LIMITS);
     let tools = node.tools().clone();
     let work_dir = node.work_dir();
-    let problems =
-        check_all(&files, |file, worker| check_malformed(&tools, file, &work_dir.join(format!("out-{worker}"))));
+    let problems = check_all(&files, |file, worker| {
+        check_malformed(&tools, file, &work_dir.join(format!("out-{worker}")))
+    });
     assert!(problems.is_empty(), "{} files:\n{}", problems.len(), problems.join("\n"));
     node.assert_alive();
     node.await_clean();
     let peak = node.memory_peak_bytes();
     assert!(peak < MEMORY_BYTES_MAX, "the node held {} MiB", peak >> 20);
     let disk = run(bare("du").arg("-s").arg("-k").arg(node.data_dir())).ok().out();
-    let kib: u64 = disk.split_whitespace().next().and_then(|kib| kib.parse().ok()).expect("du prints a size");
+    let kib: u64 =
+        disk.split_whitespace().next().and_then(|kib| kib.parse().ok()).expect("du prints a size");
     assert!(kib << 10 < DISK_BYTES_MAX, "{kib} KiB of disk for {} small files", files.len());
     // the node still works
     let file = Clip::Short.path();
@@ -216,7 +252,11 @@ fn check_malformed(tools: &Tools, file: &Path, out: &Path) -> Vec<String> {
     let output = tools.try_upload(file, &["--on-duplicate", "new"]);
     if fs::metadata(file).is_ok_and(|metadata| metadata.len() == 0) {
         // refused by the client
-        return if output.error_code().as_deref() == Some("VS-E0102") { Vec::new() } else { vec![output.to_string()] };
+        return if output.error_code().as_deref() == Some("VS-E0102") {
+            Vec::new()
+        } else {
+            vec![output.to_string()]
+        };
     }
     let report = output.json_lines();
     let [report] = report.as_slice() else { return vec![format!("not one line: {output}")] };
@@ -224,14 +264,20 @@ fn check_malformed(tools: &Tools, file: &Path, out: &Path) -> Vec<String> {
     let mut problems = Vec::new();
     match (output.code, report["status"].as_str(), id) {
         (0, Some("ready"), Some(id)) => {
-            let played =
-                tools.vsplay(&[id, "--headless", "--no-clock", "-O", out.to_str().expect("the path is UTF-8")]);
+            let played = tools.vsplay(&[
+                id,
+                "--headless",
+                "--no-clock",
+                "-O",
+                out.to_str().expect("the path is UTF-8"),
+            ]);
             if played.code != 0 {
                 problems.push(format!("it is ready but does not play: {played}"));
             }
         }
         (1, Some("rejected"), None) | (1, Some("failed"), Some(_)) => {
-            if output.error_code().as_deref() != Some("VS-E0102") || report["error"].as_str().is_none_or(str::is_empty)
+            if output.error_code().as_deref() != Some("VS-E0102")
+                || report["error"].as_str().is_none_or(str::is_empty)
             {
                 problems.push(format!("not a clear error: {output}"));
             }
@@ -261,17 +307,27 @@ impl Canary {
         nix::unistd::mkfifo(&pipe, nix::sys::stat::Mode::S_IRWXU).expect("the pipe is created");
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         listener.set_nonblocking(true).expect("the socket option exists");
-        let url = format!("http://{}/secret.ts", listener.local_addr().expect("the socket has an address"));
-        let [was_read, was_connected, is_stopped] = std::array::from_fn(|_| Arc::new(AtomicBool::new(false)));
+        let url = format!(
+            "http://{}/secret.ts",
+            listener.local_addr().expect("the socket has an address")
+        );
+        let [was_read, was_connected, is_stopped] =
+            std::array::from_fn(|_| Arc::new(AtomicBool::new(false)));
         let canary = Self { pipe, url, was_read, was_connected, is_stopped };
-        let (pipe, was_read, was_connected, is_stopped) =
-            (canary.pipe.clone(), canary.was_read.clone(), canary.was_connected.clone(), canary.is_stopped.clone());
+        let (pipe, was_read, was_connected, is_stopped) = (
+            canary.pipe.clone(),
+            canary.was_read.clone(),
+            canary.was_connected.clone(),
+            canary.is_stopped.clone(),
+        );
         std::thread::spawn(move || {
             while !is_stopped.load(Ordering::SeqCst) {
                 // opening a pipe for writing without waiting succeeds only while a reader has it open, and a reader
                 // waits for a writer: none is missed
-                let writer =
-                    fs::OpenOptions::new().write(true).custom_flags(nix::fcntl::OFlag::O_NONBLOCK.bits()).open(&pipe);
+                let writer = fs::OpenOptions::new()
+                    .write(true)
+                    .custom_flags(nix::fcntl::OFlag::O_NONBLOCK.bits())
+                    .open(&pipe);
                 if let Ok(mut writer) = writer {
                     was_read.store(true, Ordering::SeqCst);
                     let _ = writer.write_all(b"G");
@@ -286,7 +342,10 @@ impl Canary {
     }
 
     fn fired(&self) -> (bool, bool) {
-        (self.was_read.swap(false, Ordering::SeqCst), self.was_connected.swap(false, Ordering::SeqCst))
+        (
+            self.was_read.swap(false, Ordering::SeqCst),
+            self.was_connected.swap(false, Ordering::SeqCst),
+        )
     }
 }
 
@@ -299,7 +358,9 @@ impl Drop for Canary {
 /// Files that refer to other files or addresses, each uploaded as `.mp4`.
 fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
     let (pipe, url) = (canary.pipe.display().to_string(), &canary.url);
-    let playlist = |target: &str| format!("#EXTM3U\n#EXT-X-TARGETDURATION:10\n#EXTINF:10,\n{target}\n#EXT-X-ENDLIST\n");
+    let playlist = |target: &str| {
+        format!("#EXTM3U\n#EXT-X-TARGETDURATION:10\n#EXTINF:10,\n{target}\n#EXT-X-ENDLIST\n")
+    };
     let mpd = |target: &str| {
         format!(
             "<?xml version=\"1.0\"?><MPD xmlns=\"urn:mpeg:dash:schema:mpd:2011\" type=\"static\" \
@@ -314,7 +375,8 @@ fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
         ("playlist-net", playlist(url)),
         (
             "playlist-key",
-            playlist("x.ts").replace("#EXTINF", &format!("#EXT-X-KEY:METHOD=AES-128,URI=\"{url}\"\n#EXTINF")),
+            playlist("x.ts")
+                .replace("#EXTINF", &format!("#EXT-X-KEY:METHOD=AES-128,URI=\"{url}\"\n#EXTINF")),
         ),
         ("concat-local", format!("ffconcat version 1.0\nfile '{pipe}'\n")),
         ("concat-relative", "ffconcat version 1.0\nfile ../../canary.ts\n".to_owned()),
@@ -329,7 +391,9 @@ fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
         ),
         (
             "imf",
-            format!("<AssetMap xmlns=\"http://www.smpte-ra.org/schemas/429-9/2007/AM\"><Path>{pipe}</Path></AssetMap>"),
+            format!(
+                "<AssetMap xmlns=\"http://www.smpte-ra.org/schemas/429-9/2007/AM\"><Path>{pipe}</Path></AssetMap>"
+            ),
         ),
     ]
 }
@@ -345,10 +409,20 @@ fn no_file_makes_the_node_read_another_file_or_the_network() {
         fs::write(&file, text).expect("the file is written");
         let output = node.tools().try_upload(&file, &[]);
         output.fails(1, "VS-E0102");
-        assert_eq!(canary.fired(), (false, false), "the reference in {name} was followed: {output}");
+        assert_eq!(
+            canary.fired(),
+            (false, false),
+            "the reference in {name} was followed: {output}"
+        );
         // ffprobe without restrictions does follow it, so the canary works
         let mut ffprobe = bare("ffprobe");
-        ffprobe.args(["-v", "quiet", "-protocol_whitelist", "file,http,tcp,crypto,data", "-show_format"]);
+        ffprobe.args([
+            "-v",
+            "quiet",
+            "-protocol_whitelist",
+            "file,http,tcp,crypto,data",
+            "-show_format",
+        ]);
         let extension = if name.starts_with("playlist") { "m3u8" } else { "mp4" };
         let copy = node.work_dir().join(format!("unrestricted.{extension}"));
         fs::copy(&file, &copy).expect("the file is copied");

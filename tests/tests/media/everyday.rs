@@ -19,7 +19,8 @@ use vs_tests::{
 
 fn start_node() -> Node {
     let dir = std::env::var_os("VS_FFMPEG_DIR").map(PathBuf::from).unwrap_or_default();
-    let [ffmpeg, ffprobe] = ["ffmpeg", "ffprobe"].map(|name| format!("media.{name}={}", dir.join(name).display()));
+    let [ffmpeg, ffprobe] =
+        ["ffmpeg", "ffprobe"].map(|name| format!("media.{name}={}", dir.join(name).display()));
     // the table has the tracks of the upload, to which a worker would add
     Node::start(&[&ffmpeg, &ffprobe, "node.roles=metadata,storage,uploader"])
 }
@@ -30,13 +31,22 @@ fn text(value: &Value) -> &str {
 
 /// The tracks of a video in the words of the table.
 fn track_words(video: &Value) -> String {
-    let word = |track: &Value| match (text(&track["kind"]), text(&track["transcoded_from"]), text(&track["hdr"])) {
+    let word = |track: &Value| match (
+        text(&track["kind"]),
+        text(&track["transcoded_from"]),
+        text(&track["hdr"]),
+    ) {
         ("subtitle", ..) => "text".to_owned(),
         ("poster", ..) => "poster".to_owned(),
-        (_, from, hdr) => format!("{from}>{}/{hdr}", text(&track["codec"])).trim_matches(['>', '/']).to_owned(),
+        (_, from, hdr) => {
+            format!("{from}>{}/{hdr}", text(&track["codec"])).trim_matches(['>', '/']).to_owned()
+        }
     };
-    let words: Vec<_> = video["tracks"].as_array().into_iter().flatten().skip(1).map(word).collect();
-    let counted = |run: &[String]| if run.len() > 1 { format!("{}*{}", run[0], run.len()) } else { run[0].clone() };
+    let words: Vec<_> =
+        video["tracks"].as_array().into_iter().flatten().skip(1).map(word).collect();
+    let counted = |run: &[String]| {
+        if run.len() > 1 { format!("{}*{}", run[0], run.len()) } else { run[0].clone() }
+    };
     words.chunk_by(String::eq).map(counted).collect::<Vec<_>>().join(" ")
 }
 
@@ -48,23 +58,30 @@ fn result_of(tools: &Tools, file: &Path) -> String {
     }
     let video = tools.show(text(&report["video_id"]));
     assert_eq!(report["missing_ms"], video["missing_ms"]);
-    let [length, missing] = ["duration_ms", "missing_ms"].map(|key| video[key].as_f64().expect("it is a number") / 1e3);
+    let [length, missing] =
+        ["duration_ms", "missing_ms"].map(|key| video[key].as_f64().expect("it is a number") / 1e3);
     let missing = if missing > 0.0 { format!(" -{missing:.1}") } else { String::new() };
-    let size =
-        if video["width"].is_null() { String::new() } else { format!(" {}x{}", video["width"], video["height"]) };
+    let size = if video["width"].is_null() {
+        String::new()
+    } else {
+        format!(" {}x{}", video["width"], video["height"])
+    };
     format!("{length:.1}{missing}{size} {}", track_words(&video))
 }
 
 fn is_expected(result: &str, expected: &str) -> bool {
     let is_close = |(a, b): (&str, &str)| {
-        a == b || matches!((a.parse::<f64>(), b.parse::<f64>()), (Ok(a), Ok(b)) if (a - b).abs() < 0.25)
+        a == b
+            || matches!((a.parse::<f64>(), b.parse::<f64>()), (Ok(a), Ok(b)) if (a - b).abs() < 0.25)
     };
-    result.split(' ').count() == expected.split(' ').count() && result.split(' ').zip(expected.split(' ')).all(is_close)
+    result.split(' ').count() == expected.split(' ').count()
+        && result.split(' ').zip(expected.split(' ')).all(is_close)
 }
 
 /// Uploads those files of the table whose names are selected, from this folder.
 fn assert_results_of_table(tools: &Tools, folder: &Path, is_selected: impl Fn(&str) -> bool) {
-    let rows = include_str!("../../fixtures/media.txt").lines().filter_map(|line| line.split_once(" | "));
+    let rows =
+        include_str!("../../fixtures/media.txt").lines().filter_map(|line| line.split_once(" | "));
     let rows: Vec<_> = rows.filter(|(name, _)| is_selected(name)).collect();
     assert!(!rows.is_empty(), "the table has no such files");
 
@@ -127,13 +144,22 @@ fn assert_times(tools: &Tools) {
         ("pauses.ts", 8.0),
     ] {
         let delay = times(name, "a0")[0] - times(name, "v0")[0];
-        assert!((delay - sound_delay).abs() < 0.04, "{name}: the sound begins {delay} s after the picture");
+        assert!(
+            (delay - sound_delay).abs() < 0.04,
+            "{name}: the sound begins {delay} s after the picture"
+        );
     }
     for (name, frames) in [("xvid.avi", 248), ("television.ts", 450), ("interlaced.vob", 250)] {
         let times = times(name, "v0");
-        assert!(times.len() == frames && times.is_sorted_by(|a, b| (b - a - 0.04).abs() < 0.001), "{name}: {times:?}");
+        assert!(
+            times.len() == frames && times.is_sorted_by(|a, b| (b - a - 0.04).abs() < 0.001),
+            "{name}: {times:?}"
+        );
     }
-    assert!(times("pauses.ts", "a0").last() > Some(&39.9), "the sound goes on in step after its pause");
+    assert!(
+        times("pauses.ts", "a0").last() > Some(&39.9),
+        "the sound goes on in step after its pause"
+    );
     for name in ["uneven.mov", "slides.mov", "still-screen.mp4"] {
         assert_eq!(times(name, "v0"), frame_times(&everyday::folder().join(name)), "{name}");
     }
@@ -142,9 +168,13 @@ fn assert_times(tools: &Tools) {
 /// What a filter of ffmpeg prints behind a word, at its end.
 fn measure(inputs: &[&Path], filter: &str, word: &str) -> f64 {
     let inputs = inputs.iter().flat_map(|input| [Path::new("-i"), input]);
-    let output =
-        run(bare("ffmpeg").args(inputs).args(["-an", "-lavfi", filter, "-t", "2", "-f", "null", "-"])).ok().to_string();
-    let value = output.rsplit(word).next().and_then(|rest| rest.split_whitespace().next()?.parse().ok());
+    let output = run(bare("ffmpeg")
+        .args(inputs)
+        .args(["-an", "-lavfi", filter, "-t", "2", "-f", "null", "-"]))
+    .ok()
+    .to_string();
+    let value =
+        output.rsplit(word).next().and_then(|rest| rest.split_whitespace().next()?.parse().ok());
     value.unwrap_or_else(|| panic!("no {word} in {output}"))
 }
 
@@ -153,7 +183,10 @@ fn assert_pictures(tools: &Tools) {
     let turned = &streams(&tools.download_track("upright.mov", "v0"))[0];
     assert_eq!([&turned["width"], &turned["height"]], [360, 640]);
     assert_eq!(tools.ls(&["upright", "--filter", "width=360,height=640"]).len(), 2);
-    assert_eq!(sha256(&tools.download_track("cover-first.mkv", "poster")), sha256(&source("cover.png")));
+    assert_eq!(
+        sha256(&tools.download_track("cover-first.mkv", "poster")),
+        sha256(&source("cover.png"))
+    );
     let combed = [source("interlaced.vob"), tools.download_track("interlaced.vob", "v0")]
         .map(|file| measure(&[&file], "idet", "TFF:"));
     assert!(combed[0] > 40.0 && combed[1] < 5.0, "frames with combs before and after: {combed:?}");
@@ -161,7 +194,10 @@ fn assert_pictures(tools: &Tools) {
         let filter = "[0]format=yuv420p[a];[a][1]psnr=shortest=1";
         let psnr = [source(name), tools.download_track(name, "v0")]
             .map(|file| measure(&[&file, &source("film.mp4")], filter, "average:"));
-        assert!(psnr[0] < 18.0 && psnr[1] > 24.0, "{name}: likeness to the film in dB, before and after: {psnr:?}");
+        assert!(
+            psnr[0] < 18.0 && psnr[1] > 24.0,
+            "{name}: likeness to the film in dB, before and after: {psnr:?}"
+        );
     }
 }
 
@@ -174,7 +210,11 @@ fn assert_indexes(tools: &Tools) {
     ] {
         let index = assert_indexed(tools, name, track);
         let count = |start| index.iter().filter(|fragment| fragment["start"] == start).count();
-        assert_eq!(["key", "recovery_point"].map(count), [keys, recovery_points], "{name}: {index:?}");
+        assert_eq!(
+            ["key", "recovery_point"].map(count),
+            [keys, recovery_points],
+            "{name}: {index:?}"
+        );
     }
 }
 
@@ -184,15 +224,30 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     let tools = node.tools();
     let _ = run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
     tools.vsctl(&["upload", "-r", "folder"]).ok().says(&["2 uploaded, 4 other files skipped"]);
-    assert_eq!(["Alien", "Brazil"].map(|title| track_words(&tools.show(title))), ["h264 aac text poster", "h264 aac"]);
-    assert_eq!(sha256(&tools.download_track("Alien", "poster")), sha256(&folder.join("Alien (1979)/poster.jpg")));
+    assert_eq!(
+        ["Alien", "Brazil"].map(|title| track_words(&tools.show(title))),
+        ["h264 aac text poster", "h264 aac"]
+    );
+    assert_eq!(
+        sha256(&tools.download_track("Alien", "poster")),
+        sha256(&folder.join("Alien (1979)/poster.jpg"))
+    );
     let flags = "Alien --headless --no-clock --video off --audio off --subs eng -O -";
-    tools.vsplay(&flags.split(' ').collect::<Vec<_>>()).ok().says(&["00:00:01.000 --> 00:00:02.000\nhello"]);
+    tools
+        .vsplay(&flags.split(' ').collect::<Vec<_>>())
+        .ok()
+        .says(&["00:00:01.000 --> 00:00:02.000\nhello"]);
     tools.vsctl(&["upload", "folder/Alien (1979)/movie.nfo"]).fails(1, "VS-E0102");
 
-    let _ = tools.shell("cd folder/Brazil* && cp ../*/Alien.en.srt Brazil.de.srt && echo no > Brazil.jpg").ok();
-    tools.vsctl(&["upload", "-r", "folder"]).ok().says(&["Brazil.de.srt was not stored", "Brazil.jpg was not stored"]);
-    let without_original = tools.upload(Path::new("folder/Brazil (1985)/Brazil.mp4"), &["--keep-original=false"]);
+    let _ = tools
+        .shell("cd folder/Brazil* && cp ../*/Alien.en.srt Brazil.de.srt && echo no > Brazil.jpg")
+        .ok();
+    tools
+        .vsctl(&["upload", "-r", "folder"])
+        .ok()
+        .says(&["Brazil.de.srt was not stored", "Brazil.jpg was not stored"]);
+    let without_original =
+        tools.upload(Path::new("folder/Brazil (1985)/Brazil.mp4"), &["--keep-original=false"]);
     assert_eq!(tools.show(&without_original.id)["tracks"][2]["language"], "deu");
     node.await_clean();
 }
@@ -204,12 +259,19 @@ fn a_dvd_is_one_video_without_its_menus() {
     let disc = tools.home().join("discs/Wedding/VIDEO_TS");
     fs::create_dir_all(&disc).expect("the folder is created");
     let (start, rest) = bytes.split_at(100 * 2048);
-    for (name, bytes) in
-        [("VIDEO_TS", start), ("VTS_01_1", start), ("VTS_02_0", start), ("VTS_02_1", start), ("VTS_02_2", rest)]
-    {
+    for (name, bytes) in [
+        ("VIDEO_TS", start),
+        ("VTS_01_1", start),
+        ("VTS_02_0", start),
+        ("VTS_02_1", start),
+        ("VTS_02_2", rest),
+    ] {
         fs::write(disc.join(name).with_extension("VOB"), bytes).expect("the part is written");
     }
-    tools.vsctl(&["upload", "-r", "discs"]).ok().says(&["cat discs/Wedding/VIDEO_TS/VTS_01_1.VOB | vsctl upload -"]);
+    tools
+        .vsctl(&["upload", "-r", "discs"])
+        .ok()
+        .says(&["cat discs/Wedding/VIDEO_TS/VTS_01_1.VOB | vsctl upload -"]);
     assert_eq!(tools.ls(&[]).len(), 1);
     assert_eq!(tools.download("Wedding", &node.work_dir().join("back")), sha256(&film));
 }

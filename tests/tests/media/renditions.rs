@@ -56,8 +56,10 @@ fn offered(node: &Node, id: &str, playlist: &str) -> String {
 /// The init segment and the pieces of a track.
 fn urls(node: &Node, id: &str, track: &str) -> Vec<String> {
     let both = get_text(node, id, "master.m3u8") + &get_text(node, id, "source.m3u8");
-    let url =
-        both.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/"))).expect("it is offered");
+    let url = both
+        .split(['\n', '"'])
+        .find(|part| part.starts_with(&format!("tracks/{track}/")))
+        .expect("it is offered");
     let list = get_text(node, id, url);
     ["init.mp4"]
         .into_iter()
@@ -75,8 +77,9 @@ fn served(node: &Node, id: &str, track: &str) -> PathBuf {
 }
 
 fn key_times(path: &Path) -> Vec<f64> {
-    let packets =
-        run(bare("ffprobe").args("-v error -show_entries packet=pts_time,flags -of csv=p=0".split(' ')).arg(path));
+    let packets = run(bare("ffprobe")
+        .args("-v error -show_entries packet=pts_time,flags -of csv=p=0".split(' '))
+        .arg(path));
     packets.ok().out().lines().filter_map(|line| line.split_once(",K")?.0.parse().ok()).collect()
 }
 
@@ -84,10 +87,15 @@ fn key_times(path: &Path) -> Vec<f64> {
 #[track_caller]
 fn assert_follows_source(node: &Node, id: &str, track: &str) -> Vec<f64> {
     let path = served(node, id, track);
-    let (source, made, keys) = (frame_times(&served(node, id, "v0")), frame_times(&path), key_times(&path));
-    let is_same = source.len() == made.len() && source.iter().zip(&made).all(|(a, b)| (a - b).abs() < 0.002);
+    let (source, made, keys) =
+        (frame_times(&served(node, id, "v0")), frame_times(&path), key_times(&path));
+    let is_same =
+        source.len() == made.len() && source.iter().zip(&made).all(|(a, b)| (a - b).abs() < 0.002);
     assert!(is_same, "{track}: {made:?} instead of {source:?}");
-    assert!(keys.iter().zip(keys[1..].iter().chain(made.last())).all(|(a, b)| b - a < 5.002), "{track}: {keys:?}");
+    assert!(
+        keys.iter().zip(keys[1..].iter().chain(made.last())).all(|(a, b)| b - a < 5.002),
+        "{track}: {keys:?}"
+    );
     let decoded = decode(&path, 0, "video");
     assert!(
         decoded.count > 0 && decoded.messages.iter().all(|text| text.contains("deprecated")),
@@ -155,9 +163,11 @@ fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
     let tools = node.tools();
     let wide = generate(&node, "wide.mp4", "1920x1080:r=4", &format!("-t 1 {H264}"));
     // the frame rate varies, and two key pictures are 8 s apart
-    let args = format!("-t 14 {H264} -vf select='mod(n+1,7)' -vsync vfr -force_key_frames 0,2,4.4,12.4");
+    let args =
+        format!("-t 14 {H264} -vf select='mod(n+1,7)' -vsync vfr -force_key_frames 0,2,4.4,12.4");
     let upright = generate(&node, "upright.mkv", "480x854:r=5000/1001", &args);
-    let [wide, upright] = [wide, upright].map(|path| tools.upload(&path, &["--renditions", "auto"]).id);
+    let [wide, upright] =
+        [wide, upright].map(|path| tools.upload(&path, &["--renditions", "auto"]).id);
     await_done(tools, 2);
     assert_eq!(offered(&node, &wide, "master.m3u8"), "a0 v0 1080p 720p 480p 360p");
     assert_eq!(offered(&node, &upright, "master.m3u8"), "a0 v0 480p 360p");
@@ -172,14 +182,20 @@ fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
         assert_eq!(json!([stream["width"], stream["height"]]), json!(size));
     }
     assert_follows_source(&node, &wide, "360p");
-    let (keys, wanted) = (assert_follows_source(&node, &upright, "360p"), key_times(&served(&node, &upright, "v0")));
+    let (keys, wanted) =
+        (assert_follows_source(&node, &upright, "360p"), key_times(&served(&node, &upright, "v0")));
     assert!(
-        wanted.len() == 4 && wanted.iter().all(|at| keys.iter().any(|key| (key - at).abs() < 0.002)),
+        wanted.len() == 4
+            && wanted.iter().all(|at| keys.iter().any(|key| (key - at).abs() < 0.002)),
         "{keys:?} {wanted:?}"
     );
     let _ = assert_indexed(tools, &upright, "360p");
     let master = get_text(&node, &upright, "master.m3u8");
-    assert_eq!(["CODECS=\"avc1.", ",mp4a.40.2\""].map(|codec| master.matches(codec).count()), [3, 3], "{master}");
+    assert_eq!(
+        ["CODECS=\"avc1.", ",mp4a.40.2\""].map(|codec| master.matches(codec).count()),
+        [3, 3],
+        "{master}"
+    );
     for list in master.lines().filter(|line| !line.starts_with('#')) {
         assert!(get_text(&node, &upright, list).contains("TARGETDURATION:8\n"), "{list}");
     }
@@ -190,18 +206,30 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
     let node = Node::start(&[]);
     let cases = [
         ("plain.mp4", format!("-t 2 {H264}"), "a0 v0"),
-        ("hevc.mkv", "-t 3 -c:v libx265 -preset ultrafast -x265-params log-level=none".to_owned(), "a0 72p"),
+        (
+            "hevc.mkv",
+            "-t 3 -c:v libx265 -preset ultrafast -x265-params log-level=none".to_owned(),
+            "a0 72p",
+        ),
         ("ac3.mkv", format!("-t 3 {H264} -c:a ac3 -ac 6"), "a0-aac v0"),
         ("open.mp4", format!("-t 26 {H264} -x264-params open-gop=1:keyint=22:b-adapt=0"), "a0 72p"),
     ];
     let ids = cases.each_ref().map(|(name, args, _)| {
-        node.tools().upload(&generate(&node, name, "128x72:r=10", args), &["--renditions", "none"]).id
+        node.tools()
+            .upload(&generate(&node, name, "128x72:r=10", args), &["--renditions", "none"])
+            .id
     });
     await_done(node.tools(), 3);
     for ((name, _, tracks), id) in cases.iter().zip(&ids) {
-        assert_eq!(["master.m3u8", "source.m3u8"].map(|list| offered(&node, id, list)), [tracks, "a0 v0"], "{name}");
-        let codecs: Value =
-            tracks.split(' ').map(|track| streams(&served(&node, id, track))[0]["codec_name"].take()).collect();
+        assert_eq!(
+            ["master.m3u8", "source.m3u8"].map(|list| offered(&node, id, list)),
+            [tracks, "a0 v0"],
+            "{name}"
+        );
+        let codecs: Value = tracks
+            .split(' ')
+            .map(|track| streams(&served(&node, id, track))[0]["codec_name"].take())
+            .collect();
         assert_eq!(codecs, json!(["aac", "h264"]), "{name}");
         if tracks.ends_with("72p") {
             assert_follows_source(&node, id, "72p");
@@ -218,7 +246,8 @@ fn tracks_come_and_go_while_the_video_plays() {
     let (id, old_urls) = (&video.id, urls(node, &video.id, "v0"));
     let fetch = || old_urls.iter().map(|url| get(node, id, url)).collect::<Vec<_>>();
     let before = fetch();
-    fs::write(tools.home().join("film.de.srt"), "1\n00:00:01,000 --> 00:00:02,000\nHallo\n").expect("it is written");
+    fs::write(tools.home().join("film.de.srt"), "1\n00:00:01,000 --> 00:00:02,000\nHallo\n")
+        .expect("it is written");
     let change = || {
         must(tools, &format!("track add {id} 360p --wait"));
         must(tools, &format!("track add {id} film.de.srt"));
@@ -258,7 +287,9 @@ fn a_job_is_paused_resumed_cancelled_and_retried() {
     tools.configure(&[("drop.delay", "1s")]);
     let video = Video::store(tools, &film(node, 24), &["--renditions", "360p"]);
     let job = await_job(tools, "running");
-    poll_slowly("progress", || jobs(tools, "encode")?[0]["bytes_done"].as_u64().filter(|done| *done > 0));
+    poll_slowly("progress", || {
+        jobs(tools, "encode")?[0]["bytes_done"].as_u64().filter(|done| *done > 0)
+    });
     video.assert_reads(tools);
     for (action, state) in [("pause", "paused"), ("resume", "running"), ("cancel", "cancelled")] {
         must(tools, &format!("job {action} {job} --yes"));

@@ -15,7 +15,10 @@ use vs_tests::{
     Cluster, Mount, Node, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered, repeated_numbered},
-    storage::{Video, await_chunk_count, await_rebalanced, await_repair_idle, layout, rebalance_status, sum_metric},
+    storage::{
+        Video, await_chunk_count, await_rebalanced, await_repair_idle, layout, rebalance_status,
+        sum_metric,
+    },
     wait::{poll_slowly, wait_for},
 };
 use vsd_core::timing::Timing;
@@ -87,9 +90,14 @@ impl Disks {
             let rows = cluster.list_nodes(0)?;
             let reported = |at: usize| {
                 let node = rows.iter().find(|node| node["addr"] == cluster.advertised_addr(at))?;
-                Some(percent((node["disk_used_bytes"].as_u64()?, node["disk_total_bytes"].as_u64()?)))
+                Some(percent((
+                    node["disk_used_bytes"].as_u64()?,
+                    node["disk_total_bytes"].as_u64()?,
+                )))
             };
-            let is_known = |at: usize| reported(at).is_some_and(|reported| (reported - self.fill_of(at)).abs() < 0.5);
+            let is_known = |at: usize| {
+                reported(at).is_some_and(|reported| (reported - self.fill_of(at)).abs() < 0.5)
+            };
             (0..cluster.size()).all(is_known).then_some(())
         });
     }
@@ -129,7 +137,8 @@ impl<'a> Library<'a> {
             }
             let video_bytes = video_bytes.min(VIDEO_BYTES_MAX);
             self.stored += 1;
-            let path = repeated_numbered(Clip::Standard, video_bytes, self.stored, &cluster.work_dir());
+            let path =
+                repeated_numbered(Clip::Standard, video_bytes, self.stored, &cluster.work_dir());
             self.videos.push(Video::store(&self.tools, &path, &["--redundancy", scheme]));
         }
     }
@@ -161,12 +170,16 @@ fn node_row(cluster: &Cluster, at: usize) -> Option<Value> {
 }
 
 fn state(cluster: &Cluster, at: usize) -> String {
-    poll_slowly("the state of the node", || Some(node_row(cluster, at)?["state"].as_str()?.to_owned()))
+    poll_slowly("the state of the node", || {
+        Some(node_row(cluster, at)?["state"].as_str()?.to_owned())
+    })
 }
 
 /// Drains a node after a dry run, which must have the same result. `false` when it is refused, which changes nothing.
 fn drain(cluster: &Cluster, tools: &Tools, at: usize) -> bool {
-    wait_for("a drain during which the layout stays the same", || drain_within_one_layout(cluster, tools, at))
+    wait_for("a drain during which the layout stays the same", || {
+        drain_within_one_layout(cluster, tools, at)
+    })
 }
 
 /// `None` if the drain was refused and the weights of the full nodes changed meanwhile: its reasons cannot be compared
@@ -178,7 +191,12 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
     let epoch = layout(tools).epoch;
     let expected = dry_run();
     let plan = expected.json();
-    let why: Vec<_> = plan["why"].as_array().expect("reasons are a list").iter().filter_map(Value::as_str).collect();
+    let why: Vec<_> = plan["why"]
+        .as_array()
+        .expect("reasons are a list")
+        .iter()
+        .filter_map(Value::as_str)
+        .collect();
     assert_eq!(
         (expected.code, why.is_empty()),
         if plan["fits"] == true { (0, true) } else { (11, false) },
@@ -202,10 +220,14 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
 
     // Disks change between the calls, so a node near the limit counts only if the later dry run names it too.
     let later = later["why"].to_string();
-    let others: BTreeSet<_> = cluster.others(at).into_iter().filter_map(|other| cluster.id(other, 0)).collect();
+    let others: BTreeSet<_> =
+        cluster.others(at).into_iter().filter_map(|other| cluster.id(other, 0)).collect();
     for line in why {
         let named = line.split(' ').next().unwrap_or_default();
-        assert!(others.contains(named) && line.contains("(limit 95 %)"), "it names a node without space: {line}");
+        assert!(
+            others.contains(named) && line.contains("(limit 95 %)"),
+            "it names a node without space: {line}"
+        );
         let reason = format!("{named} would be");
         assert!(output.err.contains(&reason) || !later.contains(&reason), "{output}\n{expected}");
     }
@@ -223,7 +245,9 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     let (mut cluster, tools) = disks.start(5);
     let mut library = Library::new(&disks, &tools, &[ERASURE, REPLICATED, ERASURE]);
     // no further than needed: placement is random, and at a mean of 90 % some nodes may refuse an upload
-    (87..=90).take_while(|_| disks.fill(5) <= 87.0).for_each(|percent| library.fill(&cluster, percent));
+    (87..=90)
+        .take_while(|_| disks.fill(5) <= 87.0)
+        .for_each(|percent| library.fill(&cluster, percent));
     let full = disks.fill(5);
     assert!(full > 87.0, "{full} % is not nearly full");
     let before = layout(&tools).epoch.0;
@@ -241,7 +265,11 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     library.fill(&cluster, 85);
     let drained = cluster.others(cluster.await_leader())[3];
     disks.await_reported(&cluster);
-    assert!(!drain(&cluster, &tools, drained), "six of seven nodes have no space for it: {} %", disks.fill(7));
+    assert!(
+        !drain(&cluster, &tools, drained),
+        "six of seven nodes have no space for it: {} %",
+        disks.fill(7)
+    );
     // after the first purge it may fit, after the second it does
     let is_drained = [77.0, 60.0].into_iter().any(|percent| {
         library.purge(&cluster, percent);
@@ -310,7 +338,10 @@ fn a_small_disk_gets_less_weight_by_itself() {
     poll_slowly("the rebalance to end", || {
         record_weight(&cluster, small, &mut weights);
         let status = rebalance_status(&tools)?;
-        (status["state"] == "idle" && status["assets_behind"] == 0 && status["waiting"] == json!([])).then_some(())
+        (status["state"] == "idle"
+            && status["assets_behind"] == 0
+            && status["waiting"] == json!([]))
+        .then_some(())
     });
     let started = Instant::now();
     while started.elapsed() < WEIGHT_CHECK {
@@ -331,11 +362,15 @@ fn a_small_disk_gets_less_weight_by_itself() {
 
 /// Requires that an upload without space is refused before any bytes are sent, with a reason for each node.
 fn assert_refused_at_once(cluster: &Cluster, tools: &Tools) {
-    let sessions = || tools.vsctl(&["session", "ls", "--all", "-o", "json"]).ok().json()["items"].clone();
+    let sessions =
+        || tools.vsctl(&["session", "ls", "--all", "-o", "json"]).ok().json()["items"].clone();
     let before = sessions();
-    let output = tools.try_upload(&repeated_numbered(Clip::Standard, FAR_TOO_LARGE, 1, &cluster.work_dir()), &[]);
+    let output = tools
+        .try_upload(&repeated_numbered(Clip::Standard, FAR_TOO_LARGE, 1, &cluster.work_dir()), &[]);
     output.fails(11, "VS-E1101");
-    let is_named = |at| output.err.contains(&format!("  {}: ", cluster.id(at, 0).expect("the node is listed")));
+    let is_named = |at| {
+        output.err.contains(&format!("  {}: ", cluster.id(at, 0).expect("the node is listed")))
+    };
     assert!((0..cluster.size()).all(is_named), "{output}");
     assert_eq!(sessions(), before, "no session was created");
 }

@@ -5,7 +5,8 @@ use vs_tests::{
     Cluster, Tools,
     faults::{ALL_FAULTS, FAULTS, Fault, StoredVideos, Target},
     storage::{
-        await_healthy, await_layout_after, await_rebalanced, generate, jobs, layout, plan_layout, rebalance_status,
+        await_healthy, await_layout_after, await_rebalanced, generate, jobs, layout, plan_layout,
+        rebalance_status,
     },
     wait::poll_slowly,
 };
@@ -34,8 +35,9 @@ fn prepare(nodes: usize, schemes: &[&str]) -> (Cluster, Tools, StoredVideos) {
     let cluster = Cluster::start(nodes, &[]);
     let tools = cluster.any_node();
     tools.configure(&[FAST, ("repair.concurrency", "1"), ("drop.delay", "1s")]);
-    let store =
-        |(number, scheme): (u64, &&str)| generate(&cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme]);
+    let store = |(number, scheme): (u64, &&str)| {
+        generate(&cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme])
+    };
     let videos: Vec<_> = (1..).zip(schemes).map(store).collect();
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
     (cluster, tools, StoredVideos::new(videos))
@@ -55,8 +57,11 @@ fn interrupt_throughout<'a>(
     for (step, (target, fault)) in faults.iter().enumerate() {
         let tools = cluster.any_node();
         tools.configure(&[SLOW]);
-        let at_percent = u64::try_from((100 * step + 50) / faults.len()).expect("it is a percentage");
-        let at = poll_slowly("enough progress", || progress(&tools).filter(|percent| *percent >= at_percent));
+        let at_percent =
+            u64::try_from((100 * step + 50) / faults.len()).expect("it is a percentage");
+        let at = poll_slowly("enough progress", || {
+            progress(&tools).filter(|percent| *percent >= at_percent)
+        });
         if at == 100 {
             eprintln!("it ended before {:?}", &faults[step..]);
             return &faults[step..];
@@ -79,8 +84,13 @@ fn move_progress(tools: &Tools, total: u64) -> Option<u64> {
 }
 
 fn migration_progress(tools: &Tools) -> Option<u64> {
-    let latest = jobs(tools, "migrate")?.into_iter().next().filter(|job| job["state"] == "running")?;
-    Some((latest["bytes_done"].as_u64()? * 100).checked_div(latest["bytes_total"].as_u64()?)?.min(99))
+    let latest =
+        jobs(tools, "migrate")?.into_iter().next().filter(|job| job["state"] == "running")?;
+    Some(
+        (latest["bytes_done"].as_u64()? * 100)
+            .checked_div(latest["bytes_total"].as_u64()?)?
+            .min(99),
+    )
 }
 
 /// A node joins and is drained again, both while these faults hit the leader and a receiver. Repeated until all faults
@@ -127,7 +137,12 @@ fn planned_bytes(tools: &Tools, plan: &[&str]) -> u64 {
     plan_layout(tools, plan)["bytes"].as_u64().expect("bytes are a number")
 }
 
-fn assert_move_completes(cluster: &mut Cluster, stored: &StoredVideos, epoch: u64, receiver: usize) {
+fn assert_move_completes(
+    cluster: &mut Cluster,
+    stored: &StoredVideos,
+    epoch: u64,
+    receiver: usize,
+) {
     let tools = cluster.any_node();
     tools.configure(&[FAST]);
     await_rebalanced(&tools, epoch);
@@ -151,7 +166,9 @@ fn assert_change_completes(from: Scheme, to: Scheme, mut faults: &[(Target, Faul
         tools.configure(&[FAST]);
         poll_slowly("the new scheme", || (video.scheme(&tools) == by.shown).then_some(()));
     };
-    let progress = |tools: &Tools| if video.scheme(tools) == to.shown { Some(100) } else { migration_progress(tools) };
+    let progress = |tools: &Tools| {
+        if video.scheme(tools) == to.shown { Some(100) } else { migration_progress(tools) }
+    };
     for _ in 0..ROUNDS_MAX {
         tools.configure(&[SLOW]);
         change(to);

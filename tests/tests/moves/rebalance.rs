@@ -14,8 +14,9 @@ use vs_tests::{
     media::{Clip, repeated_numbered},
     program,
     storage::{
-        Video, await_healthy, await_layout_after, await_rebalanced, await_repair_idle, bytes_to_move, chunk_count,
-        chunk_groups, generate, jobs, layout, list_chunks, moved_bytes, plan_layout,
+        Video, await_healthy, await_layout_after, await_rebalanced, await_repair_idle,
+        bytes_to_move, chunk_count, chunk_groups, generate, jobs, layout, list_chunks, moved_bytes,
+        plan_layout,
     },
     wait::poll_slowly,
 };
@@ -48,20 +49,31 @@ fn add_equal_node(cluster: &mut Cluster, videos: &[&Video]) {
     await_rebalanced(&tools, after.epoch.0);
     let bytes = moved_bytes(cluster) - moved_before;
 
-    let groups_of_videos: Vec<_> = videos.iter().map(|video| chunk_groups(&tools, &video.id)).collect();
-    let expected: u64 = groups_of_videos.iter().map(|groups| bytes_to_move(groups, &before, &after)).sum();
+    let groups_of_videos: Vec<_> =
+        videos.iter().map(|video| chunk_groups(&tools, &video.id)).collect();
+    let expected: u64 =
+        groups_of_videos.iter().map(|groups| bytes_to_move(groups, &before, &after)).sum();
     assert_eq!(plan["bytes"], expected, "the plan has the bytes that the layouts require: {plan}");
     assert_eq!(bytes, expected, "as many bytes were moved");
     let nodes = u32::try_from(cluster.size()).expect("it is small");
     let assert_is_share = |what: &str, stored: u64, of: u64| {
         let share = as_f64(stored) / as_f64(of);
         let error = share * f64::from(nodes) - 1.0;
-        eprintln!("node {nodes} got {:.2} % of {what}: {:+.1} % more than its share", share * 100.0, error * 100.0);
-        assert!(error.abs() <= SHARE_ERROR_MAX, "{what}: {stored} of {of} bytes for one of {nodes} nodes");
+        eprintln!(
+            "node {nodes} got {:.2} % of {what}: {:+.1} % more than its share",
+            share * 100.0,
+            error * 100.0
+        );
+        assert!(
+            error.abs() <= SHARE_ERROR_MAX,
+            "{what}: {stored} of {of} bytes for one of {nodes} nodes"
+        );
     };
     let placed_bytes = |groups: &Vec<ChunkGroup>| {
-        let all =
-            groups.iter().flat_map(|group| group.replica_locations(&after)).map(|(_, chunk)| u64::from(chunk.bytes));
+        let all = groups
+            .iter()
+            .flat_map(|group| group.replica_locations(&after))
+            .map(|(_, chunk)| u64::from(chunk.bytes));
         all.sum::<u64>()
     };
     let placed: Vec<_> = groups_of_videos.iter().map(placed_bytes).collect();
@@ -69,8 +81,10 @@ fn add_equal_node(cluster: &mut Cluster, videos: &[&Video]) {
     let new_chunks = list_chunks(cluster.node(new));
     for (video, of_video) in videos.iter().zip(&placed) {
         let asset = tools.show(&video.id)["asset"].clone();
-        let stored =
-            new_chunks.iter().filter(|chunk| chunk["asset"] == asset).filter_map(|chunk| chunk["bytes"].as_u64());
+        let stored = new_chunks
+            .iter()
+            .filter(|chunk| chunk["asset"] == asset)
+            .filter_map(|chunk| chunk["bytes"].as_u64());
         assert_is_share(&video.scheme(&tools), stored.sum(), *of_video);
         video.assert_plays(&tools, &[]);
     }
@@ -96,16 +110,25 @@ fn a_new_node_gets_an_equal_share() {
     let striped = store(&cluster, 2, "erasure");
     add_equal_node(&mut cluster, &[&replicated, &striped]);
     poll_slowly("old replicas to be deleted", || {
-        let expected: usize =
-            [&replicated, &striped].iter().flat_map(|video| chunk_groups(&tools, &video.id)).map(|g| g.width).sum();
-        (chunk_count(&cluster, &cluster.all()) == u64::try_from(expected).expect("the count fits")).then_some(())
+        let expected: usize = [&replicated, &striped]
+            .iter()
+            .flat_map(|video| chunk_groups(&tools, &video.id))
+            .map(|g| g.width)
+            .sum();
+        (chunk_count(&cluster, &cluster.all()) == u64::try_from(expected).expect("the count fits"))
+            .then_some(())
     });
     cluster.assert_raft_safety();
 }
 
 /// Adds a node, and changes the weight of one, drains one, changes the zone of one and removes one, without waiting for
 /// the moves.
-fn change_layout_five_times(cluster: &mut Cluster, tools: &Tools, load: &ClientLoad, ids: &[String]) -> Vec<Layout> {
+fn change_layout_five_times(
+    cluster: &mut Cluster,
+    tools: &Tools,
+    load: &ClientLoad,
+    ids: &[String],
+) -> Vec<Layout> {
     let [weighed, drained, rezoned, removed] = ids else { panic!("four nodes are changed") };
     let began = Instant::now();
     let mut layouts = vec![layout(tools)];
@@ -146,8 +169,9 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
     let tools = cluster.tools(0).at(&cluster.endpoints()[..5].join(","));
     tools.configure(&[("drop.delay", "1s"), ("repair.rate", "4MiB/s")]);
     let videos = [(1, "replicate:3"), (2, "erasure"), (3, "replicate:3")];
-    let videos =
-        videos.map(|(number, scheme)| generate(&cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme]));
+    let videos = videos.map(|(number, scheme)| {
+        generate(&cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme])
+    });
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
     let load = ClientLoad::new(&videos);
     let is_stopped = AtomicBool::new(false);
@@ -159,22 +183,34 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
         let clients = load.start(scope, &tools, &work_dir, &is_stopped);
         let layouts = change_layout_five_times(&mut cluster, &tools, &load, &ids);
         poll_slowly("enough reads and uploads", || {
-            assert!(!clients.iter().any(ScopedJoinHandle::is_finished), "a read or an upload failed");
-            (load.reads.load(Ordering::SeqCst) >= READS_MIN && load.uploads.load(Ordering::SeqCst) >= UPLOADS_MIN)
+            assert!(
+                !clients.iter().any(ScopedJoinHandle::is_finished),
+                "a read or an upload failed"
+            );
+            (load.reads.load(Ordering::SeqCst) >= READS_MIN
+                && load.uploads.load(Ordering::SeqCst) >= UPLOADS_MIN)
                 .then_some(())
         });
         tools.configure(&[("repair.rate", "1GiB/s")]);
         await_rebalanced(&tools, layouts.last().expect("there is a layout").epoch.0);
-        poll_slowly("the node to be removed", || (cluster.state(&ids[3], 0)? == "out").then_some(()));
-        poll_slowly("the drained node to be empty", || (chunk_count(&cluster, &[2]) == 0).then_some(()));
+        poll_slowly("the node to be removed", || {
+            (cluster.state(&ids[3], 0)? == "out").then_some(())
+        });
+        poll_slowly("the drained node to be empty", || {
+            (chunk_count(&cluster, &[2]) == 0).then_some(())
+        });
         drop(stop);
         clients.into_iter().for_each(|client| client.join().expect("no read and no upload failed"));
         layouts
     });
     let (reads, uploads) = (load.reads.load(Ordering::SeqCst), load.uploads.load(Ordering::SeqCst));
-    let (bytes, expected) = (moved_bytes(&cluster) - moved_before, expected_bytes(&tools, &load, &layouts));
+    let (bytes, expected) =
+        (moved_bytes(&cluster) - moved_before, expected_bytes(&tools, &load, &layouts));
     eprintln!("{reads} reads, {uploads} uploads; {bytes} bytes moved, {expected} required");
-    assert!(bytes * 100 <= expected * MOVED_PERCENT_MAX, "{bytes} bytes moved, {expected} required");
+    assert!(
+        bytes * 100 <= expected * MOVED_PERCENT_MAX,
+        "{bytes} bytes moved, {expected} required"
+    );
     assert_eq!(cluster.state(&ids[1], 0).as_deref(), Some("draining"));
     let stored: Vec<_> = load.videos().into_iter().map(|stored| stored.video).collect();
     await_healthy(&tools, &stored.iter().collect::<Vec<_>>());
@@ -212,7 +248,16 @@ fn a_player_without_metadata_plays_to_the_end_during_a_migration() {
     let report = cluster.work_dir().join("report.json");
     let status = cluster.work_dir().join("status.jsonl");
     let mut player = tools.command("vsplay");
-    player.args([&video.id, "--headless", "--target-buffer", "4", "--low-water", "2", "--start-buffer", "1"]);
+    player.args([
+        &video.id,
+        "--headless",
+        "--target-buffer",
+        "4",
+        "--low-water",
+        "2",
+        "--start-buffer",
+        "1",
+    ]);
     player.arg("--report").arg(&report).arg("--status-json").arg(&status);
     let mut playing = program::start(&mut player, None);
     let last_status = || -> Option<serde_json::Value> {
@@ -222,14 +267,19 @@ fn a_player_without_metadata_plays_to_the_end_during_a_migration() {
     poll_slowly("the player to have played two seconds", || {
         (last_status()?["position_ms"].as_u64()? > 2_000).then_some(())
     });
-    poll_slowly("a quarter of the migration", || migration_is(|done, total| done * 4 > total && done < total));
+    poll_slowly("a quarter of the migration", || {
+        migration_is(|done, total| done * 4 > total && done < total)
+    });
     let lost = kill_metadata_quorum(&mut cluster);
     let fetched_before = last_status().expect("there is a status")["bytes_fetched"].as_u64();
     assert!(playing.is_alive(), "the player still runs");
     let _ = playing.wait().ok();
     video.assert_played(&report);
     let fetched = last_status().expect("there is a status")["bytes_fetched"].as_u64();
-    assert!(fetched_before < fetched, "all {fetched:?} bytes were fetched before: {fetched_before:?}");
+    assert!(
+        fetched_before < fetched,
+        "all {fetched:?} bytes were fetched before: {fetched_before:?}"
+    );
 
     cluster.restart_all(&lost);
     tools.configure(&[("repair.rate", "1GiB/s")]);

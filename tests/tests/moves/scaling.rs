@@ -8,7 +8,10 @@ use std::{
 use vs_tests::{
     Cluster, Tools,
     load::{StopOnDrop, await_progress, repeat},
-    storage::{Video, await_healthy, await_rebalanced, chunk_count, generate, layout, moved_bytes, plan_layout},
+    storage::{
+        Video, await_healthy, await_rebalanced, chunk_count, generate, layout, moved_bytes,
+        plan_layout,
+    },
     wait::poll_slowly,
 };
 
@@ -28,7 +31,10 @@ fn change(cluster: &mut Cluster, plan: &[&str], act: impl FnOnce(&mut Cluster, &
     act(cluster, &tools);
     await_rebalanced(&tools, before + 1);
     let bytes = moved_bytes(cluster) - moved_before;
-    assert!(bytes * 100 <= planned * MOVED_PERCENT_MAX, "{plan:?} moved {bytes} bytes; planned: {planned}");
+    assert!(
+        bytes * 100 <= planned * MOVED_PERCENT_MAX,
+        "{plan:?} moved {bytes} bytes; planned: {planned}"
+    );
     assert!(planned == 0 || bytes > 0, "{plan:?} moved nothing; planned: {planned} bytes");
 }
 
@@ -44,7 +50,9 @@ fn a_node_comes_and_goes_while_a_video_is_downloaded() {
     let downloads = AtomicU64::new(0);
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
-        let threads = [scope.spawn(repeat(&is_stopped, &downloads, |_| video.assert_downloads(&viewer, &[])))];
+        let threads =
+            [scope
+                .spawn(repeat(&is_stopped, &downloads, |_| video.assert_downloads(&viewer, &[])))];
 
         change(&mut cluster, &["--add", "default"], |cluster, _| _ = cluster.add());
         let added = cluster.id(3, 0).expect("the node is listed");
@@ -71,7 +79,8 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
     let (is_stopped, downloads) = (AtomicBool::new(false), AtomicU64::new(0));
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
-        let threads = [scope.spawn(repeat(&is_stopped, &downloads, |_| replicated.assert_downloads(&viewer, &[])))];
+        let threads = [scope
+            .spawn(repeat(&is_stopped, &downloads, |_| replicated.assert_downloads(&viewer, &[])))];
         for _ in 4..=6 {
             change(&mut cluster, &["--add", "default"], |cluster, _| _ = cluster.add());
             await_progress(&[&downloads], &threads);
@@ -87,7 +96,9 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
             let _ = tools.vsctl(&["node", "drain", &drained]).ok();
         });
         assert_eq!(cluster.state(&drained, 0).as_deref(), Some("draining"));
-        poll_slowly("the drained node to be empty", || (chunk_count(&cluster, &[4]) == 0).then_some(()));
+        poll_slowly("the drained node to be empty", || {
+            (chunk_count(&cluster, &[4]) == 0).then_some(())
+        });
         let refused = tools.vsctl(&["node", "drain", &removed]);
         assert_eq!(refused.code, 11, "stripes need five nodes: {refused}");
         change(&mut cluster, &["--undrain", &drained], |_, tools| {

@@ -29,7 +29,8 @@ fn assert_run(tools: &Tools, line: &str, code: i32, expected: &[(&str, &str)]) -
     let output = vsctl(tools, &format!("backup {line} -o jsonl"));
     assert_eq!(output.code, code, "{output}");
     let (rows, mut expected) = (output.json_lines(), expected.to_vec());
-    let mut told: Vec<_> = rows.iter().map(|row| (text(&row["video_id"]), text(&row["status"]))).collect();
+    let mut told: Vec<_> =
+        rows.iter().map(|row| (text(&row["video_id"]), text(&row["status"]))).collect();
     told.sort_unstable();
     expected.sort_unstable();
     assert_eq!(told, expected, "{output}");
@@ -46,7 +47,12 @@ fn size(path: &Path) -> u64 {
 
 /// The paths that `find` prints with these arguments, sorted.
 fn find(tools: &Tools, args: &str) -> Vec<PathBuf> {
-    tools.shell(&format!("find {args} | sort")).out().lines().map(|line| tools.home().join(line)).collect()
+    tools
+        .shell(&format!("find {args} | sort"))
+        .out()
+        .lines()
+        .map(|line| tools.home().join(line))
+        .collect()
 }
 
 /// Where the backup `b` keeps the original of a video.
@@ -64,7 +70,15 @@ fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
     let (film, poster) = (node.work_dir().join("film.mkv"), node.work_dir().join("film.jpg"));
     fs::copy(Clip::Bilingual.path(), &film).expect("the clip is copied");
     fs::write(film.with_extension("fr.srt"), SUBTITLES).expect("the subtitles are written");
-    ffmpeg(&["-f", "lavfi", "-i", "smptebars=s=64x96", "-frames:v", "1", poster.to_str().expect("the path is UTF-8")]);
+    ffmpeg(&[
+        "-f",
+        "lavfi",
+        "-i",
+        "smptebars=s=64x96",
+        "-frames:v",
+        "1",
+        poster.to_str().expect("the path is UTF-8"),
+    ]);
     let video = Video::store(node.tools(), &film, flags);
     let kinds = tracks(node.tools(), &video.id);
     let count = |kind: &str| kinds.iter().filter(|track| track["kind"] == kind).count();
@@ -75,12 +89,17 @@ fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
 /// The tracks of a video by name. Picture and sound are without their hashes, because they are made anew.
 fn tracks(tools: &Tools, id: &str) -> Vec<Value> {
     let describe = |track: &Value| {
-        let hash = (track["kind"] != "video" && track["kind"] != "audio").then_some(&track["sha256"]);
+        let hash =
+            (track["kind"] != "video" && track["kind"] != "audio").then_some(&track["sha256"]);
         let (name, kind, language) = (&track["name"], &track["kind"], &track["language"]);
         json!({ "name": name, "kind": kind, "language": language, "height": track["height"], "sha256": hash })
     };
-    let mut tracks: Vec<_> =
-        tools.show(id)["tracks"].as_array().expect("tracks are a list").iter().map(describe).collect();
+    let mut tracks: Vec<_> = tools.show(id)["tracks"]
+        .as_array()
+        .expect("tracks are a list")
+        .iter()
+        .map(describe)
+        .collect();
     tracks.sort_by_key(Value::to_string);
     tracks
 }
@@ -91,7 +110,8 @@ fn library(tools: &Tools) -> Vec<Value> {
     let describe = |video: &Value| {
         let (id, shown) = (text(&video["id"]), tools.show(text(&video["id"])));
         let chosen = redundancy.iter().find(|row| row["id"] == id).map(|row| &row["chosen"]);
-        let facts = ["id", "title", "status", "description", "tags", "file_name"].map(|key| &shown[key]);
+        let facts =
+            ["id", "title", "status", "description", "tags", "file_name"].map(|key| &shown[key]);
         json!({ "facts": facts, "redundancy": chosen, "tracks": tracks(tools, id) })
     };
     tools.ls(&[]).iter().map(describe).collect()
@@ -101,10 +121,20 @@ fn library(tools: &Tools) -> Vec<Value> {
 fn a_new_library_gets_everything_back() {
     let mut old = Node::start(&[]);
     let tools = old.tools().clone();
-    let flags = ["--title", "Été à Paris", "--description", "Two\nlines", "--tag", "genre=short", "--tag", "seen"];
+    let flags = [
+        "--title",
+        "Été à Paris",
+        "--description",
+        "Two\nlines",
+        "--tag",
+        "genre=short",
+        "--tag",
+        "seen",
+    ];
     let film = store_with_sidecars(&old, &[&flags[..], &["--redundancy", "replicate:2"]].concat());
     let large = old.work_dir().join("large.mp4");
-    let recipe = "-f lavfi -i testsrc2=s=854x480:r=2 -t 2 -c:v libx264 -preset ultrafast -pix_fmt yuv420p";
+    let recipe =
+        "-f lavfi -i testsrc2=s=854x480:r=2 -t 2 -c:v libx264 -preset ultrafast -pix_fmt yuv420p";
     ffmpeg(&recipe.split(' ').chain(large.to_str()).collect::<Vec<_>>());
     let first = Video::store(&tools, &large, &[]);
     let twin = Video::store(&tools, &large, &["--on-duplicate", "new", "--title", "Twin"]);
@@ -113,7 +143,8 @@ fn a_new_library_gets_everything_back() {
     tools.configure(&[("trash.keep", "30d")]);
     let all = |status| [&film, &first, &twin].map(|video| (video.id.as_str(), status));
     assert_run(&tools, "create b", 0, &all("added"));
-    let (before, setting) = (library(&tools), vsctl(&tools, "settings get trash.keep -o json").ok().json());
+    let (before, setting) =
+        (library(&tools), vsctl(&tools, "settings get trash.keep -o json").ok().json());
     old.wipe();
     assert_run(&tools, "verify b", 0, &all("ok"));
 
@@ -123,7 +154,9 @@ fn a_new_library_gets_everything_back() {
     assert!(tools.ls(&[]).is_empty());
     assert_eq!(vsctl(&tools, "settings get trash.keep -o json").ok().json()["is_set"], false);
     assert_run(&tools, "restore b", 0, &all("restored"));
-    poll_slowly("the rendition", || tracks(&tools, &first.id).into_iter().find(|track| track["height"] == 360));
+    poll_slowly("the rendition", || {
+        tracks(&tools, &first.id).into_iter().find(|track| track["height"] == 360)
+    });
     assert_eq!(library(&tools), before);
     assert_eq!(vsctl(&tools, "settings get trash.keep -o json").ok().json(), setting);
     [&film, &first, &twin].iter().for_each(|video| video.assert_downloads(&tools, &[]));
@@ -145,7 +178,8 @@ fn a_video_without_its_original_comes_back_with_all_tracks() {
     assert_run(&restored, "restore b", 0, &[(&film.id, "restored")]);
     assert_eq!(library(&restored), library(tools));
     for (track, kind) in [("v0", "video"), ("a0", "audio"), ("a1", "audio")] {
-        let [before, after] = [tools, &restored].map(|tools| decode(&tools.download_track(&film.id, track), 0, kind));
+        let [before, after] =
+            [tools, &restored].map(|tools| decode(&tools.download_track(&film.id, track), 0, kind));
         assert!(before.count > 0, "{track}: {before:?}");
         assert_eq!(after, before, "{track}");
     }
@@ -176,14 +210,25 @@ fn only_what_is_new_is_copied_and_removed_videos_stay_until_pruned() {
     assert!(!tools.home().join("b").exists());
     assert_eq!(assert_run(tools, "create b", 0, &[(&kept.id, "added")]), size(&kept.path));
 
-    let (gone, twin) = (store(&node, 2, &["--title", "Gone"]), store(&node, 1, &["--on-duplicate", "new"]));
+    let (gone, twin) =
+        (store(&node, 2, &["--title", "Gone"]), store(&node, 1, &["--on-duplicate", "new"]));
     must(tools, &format!("rename {} Renamed", kept.id));
-    let copied = assert_run(tools, "create b", 0, &[(&kept.id, "updated"), (&gone.id, "added"), (&twin.id, "added")]);
+    let copied = assert_run(
+        tools,
+        "create b",
+        0,
+        &[(&kept.id, "updated"), (&gone.id, "added"), (&twin.id, "added")],
+    );
     assert_eq!(copied, size(&gone.path), "equal bytes are kept once");
 
     must(tools, &format!("purge --yes {} {}", gone.id, twin.id));
     let read = node.metrics()["vsd_get_bytes_total"];
-    assert_run(tools, "create b", 0, &[(&kept.id, "unchanged"), (&gone.id, "removed"), (&twin.id, "removed")]);
+    assert_run(
+        tools,
+        "create b",
+        0,
+        &[(&kept.id, "unchanged"), (&gone.id, "removed"), (&twin.id, "removed")],
+    );
     assert_eq!(node.metrics()["vsd_get_bytes_total"], read, "no chunk is read");
     assert_run(tools, "restore b", 0, &[(&kept.id, "present")]);
     vsctl(tools, "backup restore b").ok().says(&["2 videos", "--removed"]);
@@ -215,7 +260,9 @@ fn another_library_and_an_unmounted_disk_are_refused() {
     let contents = || tools.shell("find b -type f | sort | xargs sha256sum").ok().out();
     let before = contents();
     for line in ["backup create b", "backup create b --prune --yes"] {
-        vsctl(&tools.at(other.addr()), line).fails(6, "VS-E0601").says(&["another library", "vsctl backup restore b"]);
+        vsctl(&tools.at(other.addr()), line)
+            .fails(6, "VS-E0601")
+            .says(&["another library", "vsctl backup restore b"]);
     }
     vsctl(tools, "backup create b --as-files").fails(6, "VS-E0601");
     assert_eq!(contents(), before);
@@ -243,15 +290,17 @@ fn damage_to_a_backup_is_found_not_restored_and_mended() {
     let tools = node.tools();
     let videos = [1, 2, 3, 4].map(|number| store(&node, number, &["--title", "Evening"]));
     let [sound, flipped, edited, lost] = &videos;
-    let with =
-        |statuses: [&'static str; 4]| -> Vec<_> { videos.iter().map(|video| &*video.id).zip(statuses).collect() };
+    let with = |statuses: [&'static str; 4]| -> Vec<_> {
+        videos.iter().map(|video| &*video.id).zip(statuses).collect()
+    };
     assert_run(tools, "create b", 0, &with(["added"; 4]));
 
     let mut bytes = fs::read(file_of(tools, flipped)).expect("the file is readable");
     bytes[1_000] ^= 1;
     fs::write(file_of(tools, flipped), bytes).expect("the file is written");
     let record = fs::read_to_string(record_of(tools, edited)).expect("the record is readable");
-    fs::write(record_of(tools, edited), record.replace("Evening", "Evenimg")).expect("the record is written");
+    fs::write(record_of(tools, edited), record.replace("Evening", "Evenimg"))
+        .expect("the record is written");
     fs::remove_file(record_of(tools, lost)).expect("the record is removed");
     assert_run(tools, "verify b", 8, &with(["ok", "failed", "failed", "failed"]));
     vsctl(tools, "backup verify b").fails(8, "VS-E0801").says(&["vsctl backup create b --verify"]);
@@ -262,7 +311,8 @@ fn damage_to_a_backup_is_found_not_restored_and_mended() {
 
     fs::remove_file(file_of(tools, sound)).expect("the file is removed");
     assert_run(tools, "verify b", 8, &with(["failed"; 4]));
-    let copied = assert_run(tools, "create b --verify", 0, &with(["updated", "updated", "added", "added"]));
+    let copied =
+        assert_run(tools, "create b --verify", 0, &with(["updated", "updated", "added", "added"]));
     assert_eq!(copied, size(&sound.path) + size(&flipped.path));
     assert_run(tools, "verify b", 0, &with(["ok"; 4]));
 }
@@ -311,12 +361,15 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let french = fs::read_to_string(tools.home().join("b/Film.fra.vtt"));
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));
 
-    fs::write(tools.home().join("new.fr.srt"), SUBTITLES.replace("Bonsoir", "Salut")).expect("it is written");
+    fs::write(tools.home().join("new.fr.srt"), SUBTITLES.replace("Bonsoir", "Salut"))
+        .expect("it is written");
     must(tools, "track rm Film s2 --yes");
     must(tools, "track add Film new.fr.srt");
     // the successor cannot be written: the old one stays in its record, also with --prune
     let hashes = tracks(tools, &film.id).into_iter().filter(|track| track["kind"] == "subtitle");
-    let parts: Vec<_> = hashes.map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12])).collect();
+    let parts: Vec<_> = hashes
+        .map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12]))
+        .collect();
     let _ = tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
     let other = store(&node, 9, &[]);
     assert_ne!(vsctl(tools, "backup create b").code, 0);
@@ -327,7 +380,10 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let _ = tools.shell("rmdir b/*.part").ok();
     must(tools, "backup create b");
     let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
-    assert_eq!((with("Salut"), with("Bonsoir").len()), (vec![tools.home().join("b/Film.fra.vtt")], 1));
+    assert_eq!(
+        (with("Salut"), with("Bonsoir").len()),
+        (vec![tools.home().join("b/Film.fra.vtt")], 1)
+    );
     must(tools, "backup create b --prune --yes");
     assert_eq!((with("Salut").len(), with("Bonsoir").len()), (1, 0));
 
@@ -337,8 +393,15 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     must(tools, "backup create b");
     let files = find(tools, "b -maxdepth 1 -name '*.mp4'");
     let hashes: Vec<_> = files.iter().map(|file| sha256(file)).collect();
-    assert!(files.len() == 5 && videos.iter().all(|video| hashes.contains(&sha256(&video.path))), "{files:?}");
-    assert_eq!(tools.shell("ls -A b | sort -f | uniq -di").ok().out(), "", "USB disks ignore the case");
+    assert!(
+        files.len() == 5 && videos.iter().all(|video| hashes.contains(&sha256(&video.path))),
+        "{files:?}"
+    );
+    assert_eq!(
+        tools.shell("ls -A b | sort -f | uniq -di").ok().out(),
+        "",
+        "USB disks ignore the case"
+    );
 
     let (namesake, hash) = (&videos[0], sha256(&videos[0].path));
     must(tools, &format!("purge --yes {}", namesake.id));
@@ -362,15 +425,22 @@ fn a_damaged_video_is_repaired_in_place() {
         flip_bit(&node, &chunk).expect("the bit is flipped");
     }
     vsctl(tools, "scrub start --wait").fails(8, "VS-E0801");
-    poll_slowly("the video to be damaged", || (tools.show(&video.id)["status"] == "damaged").then_some(()));
+    poll_slowly("the video to be damaged", || {
+        (tools.show(&video.id)["status"] == "damaged").then_some(())
+    });
     vsctl(tools, "doctor").says(&["1 video damaged", "vsctl backup restore"]);
 
     // the good copy stays
     must(tools, "backup create b --verify --prune --yes");
     assert_run(tools, "restore b", 0, &[(&video.id, "repaired")]);
-    poll_slowly("the video to be ready", || (tools.show(&video.id)["status"] == "ready").then_some(()));
+    poll_slowly("the video to be ready", || {
+        (tools.show(&video.id)["status"] == "ready").then_some(())
+    });
     video.assert_reads(tools);
-    assert_eq!(tools.ls(&[]).iter().map(|video| text(&video["title"])).collect::<Vec<_>>(), ["Later"]);
+    assert_eq!(
+        tools.ls(&[]).iter().map(|video| text(&video["title"])).collect::<Vec<_>>(),
+        ["Later"]
+    );
 }
 
 #[test]
@@ -386,7 +456,9 @@ fn the_snapshot_of_a_running_node_can_be_loaded() {
     node.kill();
 
     let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
-    let _ = vsd(&["snapshot", "load", file.to_str().expect("the path is UTF-8")], &loaded.data_dir()).ok();
+    let _ =
+        vsd(&["snapshot", "load", file.to_str().expect("the path is UTF-8")], &loaded.data_dir())
+            .ok();
     loaded.restart();
     tools.await_available();
     let shown = tools.show(&video.id);
@@ -409,12 +481,19 @@ fn a_subtitle_that_replaced_one_of_the_file_comes_back() {
 
 #[test]
 fn a_backup_of_format_1_is_restored() {
-    let (node, backup) = (Node::start(&[]), vs_tests::repo::root().join("tests/fixtures/backup-v1"));
+    let (node, backup) =
+        (Node::start(&[]), vs_tests::repo::root().join("tests/fixtures/backup-v1"));
     for command in ["verify", "restore"] {
         let _ = node.tools().vsctl(&["backup".as_ref(), command.as_ref(), backup.as_os_str()]).ok();
     }
     let shown = node.tools().show("Evening");
-    assert_eq!((&shown["tags"]["genre"], &shown["description"]), (&json!("short"), &json!("Two seconds")));
+    assert_eq!(
+        (&shown["tags"]["genre"], &shown["description"]),
+        (&json!("short"), &json!("Two seconds"))
+    );
     assert!(tracks(node.tools(), "Evening").iter().any(|track| track["kind"] == "subtitle"));
-    assert_eq!(node.tools().download("Evening", &node.work_dir().join("back")), sha256(&backup.join("Evening.mp4")));
+    assert_eq!(
+        node.tools().download("Evening", &node.work_dir().join("back")),
+        sha256(&backup.join("Evening.mp4"))
+    );
 }

@@ -15,8 +15,11 @@ fn demo(file: &str) -> Output {
     let target = build_dir().parent().expect("the build folder has a parent").to_owned();
     command.env("CARGO_TARGET_DIR", target).env("TMPDIR", folder.path()).env("HOME", folder.path());
     let output = run(command.arg(file)).ok();
-    let remaining: Vec<_> =
-        fs::read_dir(folder.path()).expect("the folder is readable").flatten().map(|entry| entry.path()).collect();
+    let remaining: Vec<_> = fs::read_dir(folder.path())
+        .expect("the folder is readable")
+        .flatten()
+        .map(|entry| entry.path())
+        .collect();
     assert!(remaining.is_empty(), "it leaves files: {remaining:?}");
     output
 }
@@ -24,7 +27,11 @@ fn demo(file: &str) -> Output {
 #[test]
 fn the_demo_shows_each_command_and_its_result() {
     let output = demo("");
-    let commands: Vec<_> = output.out().lines().filter_map(|line| line.strip_prefix("$ ").map(str::to_owned)).collect();
+    let commands: Vec<_> = output
+        .out()
+        .lines()
+        .filter_map(|line| line.strip_prefix("$ ").map(str::to_owned))
+        .collect();
     for start in ["vsd dev", "vsctl upload", "vsctl ls", "vsplay @last"] {
         assert!(commands.iter().any(|line| line.starts_with(start)), "{start}: {output}");
     }

@@ -16,8 +16,14 @@ use vs_tests::{
 fn series(expression: &str) -> Vec<Vec<String>> {
     let one = |rest: &str| {
         let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(rest.len());
-        let labels = rest[end..].strip_prefix('{').and_then(|labels| labels.split('}').next()).unwrap_or_default();
-        let exact = labels.split(',').map(str::trim).filter(|label| label.contains("=\"") && !label.contains("!="));
+        let labels = rest[end..]
+            .strip_prefix('{')
+            .and_then(|labels| labels.split('}').next())
+            .unwrap_or_default();
+        let exact = labels
+            .split(',')
+            .map(str::trim)
+            .filter(|label| label.contains("=\"") && !label.contains("!="));
         [format!("vsd_{}", &rest[..end])].into_iter().chain(exact.map(str::to_owned)).collect()
     };
     expression.split("vsd_").skip(1).map(one).collect()
@@ -25,12 +31,14 @@ fn series(expression: &str) -> Vec<Vec<String>> {
 
 #[test]
 fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
-    let (folder, made) = (TempDir::new(), rcgen::generate_simple_self_signed(["localhost".to_owned()]));
+    let (folder, made) =
+        (TempDir::new(), rcgen::generate_simple_self_signed(["localhost".to_owned()]));
     let (folder, made) = (folder.expect("a folder is made"), made.expect("a certificate is made"));
-    let settings = [("certificate", made.cert.pem()), ("key", made.signing_key.serialize_pem())].map(|(name, pem)| {
-        fs::write(folder.path().join(name), pem).expect("the file is written");
-        format!("gateway.{name}={}", folder.path().join(name).display())
-    });
+    let settings = [("certificate", made.cert.pem()), ("key", made.signing_key.serialize_pem())]
+        .map(|(name, pem)| {
+            fs::write(folder.path().join(name), pem).expect("the file is written");
+            format!("gateway.{name}={}", folder.path().join(name).display())
+        });
     let node = Node::start(&[&settings[0], &settings[1]]);
     let _ = node.tools().upload(&Clip::Short.path(), &[]);
     let _ = node.tools().vsctl(&["scrub", "start", "--wait"]).ok();
@@ -38,13 +46,18 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
     let files = repo::files()
         .into_iter()
         .filter(|name| name.contains("monitoring/dashboards/") || name.ends_with("/alerts.yml"));
-    let texts: Vec<_> = files.filter_map(|name| repo::text(&name)).map(|text| text.replace("\\\"", "\"")).collect();
-    let expressions = texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
+    let texts: Vec<_> =
+        files.filter_map(|name| repo::text(&name)).map(|text| text.replace("\\\"", "\"")).collect();
+    let expressions =
+        texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
     let asked: BTreeSet<_> = expressions.flat_map(series).collect();
     assert!(texts.len() == 5 && asked.len() > 40, "{asked:?}");
     vs_tests::wait::poll_none_slowly(|| {
         let served: Vec<_> = node.metrics().into_keys().flat_map(|line| series(&line)).collect();
-        asked.iter().filter(|parts| !served.iter().any(|has| parts.iter().all(|part| has.contains(part)))).collect()
+        asked
+            .iter()
+            .filter(|parts| !served.iter().any(|has| parts.iter().all(|part| has.contains(part))))
+            .collect()
     });
 }
 
@@ -52,8 +65,13 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
 fn container(root: &Path, addrs: &[String], at: usize) -> Running {
     let mut shell = Tools::new(root, String::new()).shell_command("exec \"$0\"");
     shell.arg(repo::root().join("config/deploy/start-node"));
-    shell.env("FIRST_NODE", &addrs[0]).env("PEERS", addrs.join(",")).env("JOIN_TOKEN", root.join("join-token"));
-    shell.env("VSD_NODE_ADVERTISE", &addrs[at]).env("VSD_NODE_LISTEN", addrs[at].replace("127.0.0.1", "0.0.0.0"));
+    shell
+        .env("FIRST_NODE", &addrs[0])
+        .env("PEERS", addrs.join(","))
+        .env("JOIN_TOKEN", root.join("join-token"));
+    shell
+        .env("VSD_NODE_ADVERTISE", &addrs[at])
+        .env("VSD_NODE_LISTEN", addrs[at].replace("127.0.0.1", "0.0.0.0"));
     shell
         .env("VSD_NODE_DATA_DIR", root.join(format!("{at}/data")))
         .env("VSD_NODE_MARKER_DIR", root.join(format!("{at}/marker")));
@@ -65,7 +83,9 @@ fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token(
     let folder = TempDir::with_prefix("vs-test-").expect("a folder is made");
     let (root, addrs) = (folder.path(), [(); 3].map(|()| format!("127.0.0.1:{}", free_port())));
     let tools = Tools::new(root, String::new());
-    let succeeds = |line: &str| poll_slowly(line, || Some(tools.shell(line)).filter(|output| output.code == 0));
+    let succeeds = |line: &str| {
+        poll_slowly(line, || Some(tools.shell(line)).filter(|output| output.code == 0))
+    };
     let await_storing = |ids: &[&str]| {
         poll_slowly("three nodes that store", || {
             let listed = succeeds("vsctl node ls -o json").json();

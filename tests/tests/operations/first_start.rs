@@ -48,9 +48,13 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
 fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     let (mut node, video) = stopped_library();
     let (tools, addr) = (node.tools().clone(), node.addr().to_owned());
-    tools.vsctl(&["ls"]).says(&[&format!("`vsd serve --data-dir {} --listen {addr}`", node.data_dir().display())]);
+    tools
+        .vsctl(&["ls"])
+        .says(&[&format!("`vsd serve --data-dir {} --listen {addr}`", node.data_dir().display())]);
     let disk = node.work_dir().join("disk");
-    fs::rename(node.data_dir(), &disk).and_then(|()| fs::create_dir(node.data_dir())).expect("the disk is away");
+    fs::rename(node.data_dir(), &disk)
+        .and_then(|()| fs::create_dir(node.data_dir()))
+        .expect("the disk is away");
     for args in [&["serve"][..], &["serve", "--bootstrap"], &["init"]] {
         node.vsd(args).fails(3, "VS-E0302").says(&["is its disk mounted?"]);
     }
@@ -59,14 +63,21 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     node.restart();
     tools.shell(&format!("vsctl context add home {addr} && vsctl ls -q")).ok().says(&[&video.id]);
     let file = numbered(Clip::Short, 2, &node.work_dir());
-    let upload = program::start(tools.command("vsctl").args(["upload", "--bwlimit", "8KiB/s"]).arg(&file), None);
-    wait_for("bytes to arrive", || tools.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0));
+    let upload = program::start(
+        tools.command("vsctl").args(["upload", "--bwlimit", "8KiB/s"]).arg(&file),
+        None,
+    );
+    wait_for("bytes to arrive", || {
+        tools.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0)
+    });
     upload.kill();
 
     node.wipe();
     let _ = tools.shell(node.vsd(&["serve"]).after("instead: `")).ok();
     node.restart();
-    for line in ["vsctl ls", "vsplay @last --headless", &format!("vsctl upload {}", video.path.display())] {
+    for line in
+        ["vsctl ls", "vsplay @last --headless", &format!("vsctl upload {}", video.path.display())]
+    {
         tools.shell(line).fails(6, "VS-E0604").says(&["vsctl context accept"]);
     }
     tools.try_upload(&file, &[]).fails(6, "VS-E0604").says(&["--no-resume"]);
@@ -78,8 +89,7 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
 fn all_mistakes_of_a_configuration_are_named_and_a_tilde_is_the_home() {
     let home = tempfile::tempdir().expect("a folder is created");
     let tools = Tools::new(home.path(), String::new());
-    let text =
-        "[node]\nadvertise = \"127.0.0.1\"\nzoen = \"a\"\n[log]\nlevel = \"verbose\"\n[upload]\nconcurrency = \"2\"\n";
+    let text = "[node]\nadvertise = \"127.0.0.1\"\nzoen = \"a\"\n[log]\nlevel = \"verbose\"\n[upload]\nconcurrency = \"2\"\n";
     fs::write(home.path().join("bad.toml"), text).expect("the file is written");
     let checked = tools.shell("vsd check-config bad.toml");
     checked.fails(3, "VS-E0301").says(&[
@@ -91,9 +101,13 @@ fn all_mistakes_of_a_configuration_are_named_and_a_tilde_is_the_home() {
     ]);
     assert_eq!(tools.shell("vsd serve --bootstrap --config bad.toml").err, checked.err);
 
-    fs::write(home.path().join("good.toml"), "[node]\ndata_dir = \"~/films\"\n").expect("the file is written");
+    fs::write(home.path().join("good.toml"), "[node]\ndata_dir = \"~/films\"\n")
+        .expect("the file is written");
     let config = format!("--config {}/good.toml", home.path().display());
-    tools.shell("vsd serve --config good.toml").fails(3, "VS-E0302").says(&[&format!("`vsd init {config} --join")]);
+    tools
+        .shell("vsd serve --config good.toml")
+        .fails(3, "VS-E0302")
+        .says(&[&format!("`vsd init {config} --join")]);
     tools.shell("vsd init --config good.toml").ok().says(&[&format!("vsd serve {config}")]);
     assert!(home.path().join("films/node.toml").exists() && !home.path().join("~").exists());
 }
@@ -107,16 +121,19 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
     node.wipe();
     let tools = node.tools().clone();
     node.add_setting(&format!("node.marker_dir={}/marker", tools.home().display()));
-    let assert_none = || assert_eq!(tools.shell("find ../library marker ! -user nobody").ok().out(), "");
+    let assert_none =
+        || assert_eq!(tools.shell("find ../library marker ! -user nobody").ok().out(), "");
     let _ = node.vsd(&["init", "--user", "nobody"]).ok();
     assert_none();
     node.restart();
     node.stop(Signal::SIGTERM);
     assert_none();
     // the only voter needs no recovery, which shows once its databases are open
-    for (command, code) in
-        [("snapshot save saved", 0), ("recover --force-new-cluster --yes", 6), ("fsck --deep --fix", 0)]
-    {
+    for (command, code) in [
+        ("snapshot save saved", 0),
+        ("recover --force-new-cluster --yes", 6),
+        ("fsck --deep --fix", 0),
+    ] {
         assert_eq!(tools.shell(&format!("vsd {command} --data-dir ../library")).code, code);
         assert_none();
     }
@@ -162,9 +179,13 @@ fn a_frozen_vsd_dev_stops_with_its_nodes_and_leaves_no_marker() {
     process::signal(nodes[0].pid, Signal::SIGSTOP);
     process::signal(dev.pid(), Signal::SIGSTOP);
     wait_for("it to freeze", || {
-        process::descendants(std::process::id()).into_iter().find(|child| child.pid == dev.pid() && child.state == 'T')
+        process::descendants(std::process::id())
+            .into_iter()
+            .find(|child| child.pid == dev.pid() && child.state == 'T')
     });
     process::signal(dev.pid(), Signal::SIGTERM);
-    wait_for_none(|| nodes.iter().filter(|node| fs::metadata(format!("/proc/{}", node.pid)).is_ok()).collect());
+    wait_for_none(|| {
+        nodes.iter().filter(|node| fs::metadata(format!("/proc/{}", node.pid)).is_ok()).collect()
+    });
     assert_eq!(dev.tools().shell("find . -type f").ok().out(), "");
 }

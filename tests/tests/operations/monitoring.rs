@@ -28,7 +28,11 @@ use vs_tests::{
 const PREVIOUS: &str = "tests/fixtures/1c6f023";
 
 fn store(node: &Node, number: u64, title: &str) -> Video {
-    Video::store(node.tools(), &numbered(Clip::Short, number, &node.work_dir()), &["--title", title])
+    Video::store(
+        node.tools(),
+        &numbered(Clip::Short, number, &node.work_dir()),
+        &["--title", title],
+    )
 }
 
 /// A program that goes on, and whose output is read meanwhile. Killed when dropped.
@@ -41,7 +45,12 @@ impl Watched {
     fn start(command: &mut Command, output: PathBuf) -> Self {
         let file = File::create(&output).expect("the file is created");
         Self {
-            child: command.stdin(Stdio::piped()).stdout(file).stderr(Stdio::null()).spawn().expect("it starts"),
+            child: command
+                .stdin(Stdio::piped())
+                .stdout(file)
+                .stderr(Stdio::null())
+                .spawn()
+                .expect("it starts"),
             output,
         }
     }
@@ -60,7 +69,12 @@ impl Watched {
     }
 
     fn press(&mut self, keys: &str) {
-        self.child.stdin.as_mut().expect("it has an input").write_all(keys.as_bytes()).expect("the keys are typed");
+        self.child
+            .stdin
+            .as_mut()
+            .expect("it has an input")
+            .write_all(keys.as_bytes())
+            .expect("the keys are typed");
     }
 
     fn await_exit(&mut self) -> i32 {
@@ -78,11 +92,19 @@ impl Drop for Watched {
 /// The status of each check, for several nodes the first that is not `ok`. Requires remedies, and the matching exit code.
 #[track_caller]
 fn doctor(tools: &Tools, flags: &[&str]) -> BTreeMap<String, String> {
-    let (output, mut checks) = (tools.vsctl(&[&["doctor", "-o", "jsonl"], flags].concat()), BTreeMap::new());
+    let (output, mut checks) =
+        (tools.vsctl(&[&["doctor", "-o", "jsonl"], flags].concat()), BTreeMap::new());
     let rows = output.json_lines();
-    assert_eq!(output.code, i32::from(rows.iter().any(|row| row["status"] == "failed")), "{output}");
+    assert_eq!(
+        output.code,
+        i32::from(rows.iter().any(|row| row["status"] == "failed")),
+        "{output}"
+    );
     for row in rows {
-        assert!(["ok", "warning", "failed"].contains(&text(&row["status"])) && row["detail"] != "", "{row}");
+        assert!(
+            ["ok", "warning", "failed"].contains(&text(&row["status"])) && row["detail"] != "",
+            "{row}"
+        );
         assert_eq!(row["remedy"].is_string(), row["status"] != "ok", "{row}");
         let status = checks.entry(text(&row["check"]).to_owned()).or_insert("ok".to_owned());
         if status == "ok" {
@@ -115,28 +137,44 @@ fn await_problems(node: &Node, names: &[&str]) {
 
 #[track_caller]
 fn await_metric(node: &Node, name: &str, is_right: impl Fn(f64) -> bool) {
-    poll_slowly(name, || node.metrics().get(name).is_some_and(|value| is_right(*value)).then_some(()));
+    poll_slowly(name, || {
+        node.metrics().get(name).is_some_and(|value| is_right(*value)).then_some(())
+    });
 }
 
 #[test]
 fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-    let [key, ffmpeg, first, second] = ["key", "ffmpeg", "a", "b"].map(|name| folder.path().join(name));
+    let [key, ffmpeg, first, second] =
+        ["key", "ffmpeg", "a", "b"].map(|name| folder.path().join(name));
     let _ = run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
-    let _ = run(bare("sh").args(["-c", "mkdir a b && ln -s \"$(command -v ffmpeg)\""]).current_dir(folder.path())).ok();
+    let _ = run(bare("sh")
+        .args(["-c", "mkdir a b && ln -s \"$(command -v ffmpeg)\""])
+        .current_dir(folder.path()))
+    .ok();
     let mut node = Node::start(&[
         &format!("storage.key_file={}", key.display()),
         &format!("media.ffmpeg={}", ffmpeg.display()),
         &format!("storage.dirs={},{}", first.display(), second.display()),
     ]);
     let tools = node.tools().clone();
-    let (fixable, others) = (["repair", "secret-files"], ["ffmpeg", "ffmpeg-codecs", "storage-dirs"]);
+    let (fixable, others) =
+        (["repair", "secret-files"], ["ffmpeg", "ffmpeg-codecs", "storage-dirs"]);
     let checks = doctor(&tools, &[]);
     assert!(checks.len() >= 25, "{checks:?}");
     assert_checks(
         &checks,
         "ok",
-        &["quorum", "clock", "repair", "rebalance", "scrub", "secret-files", "ffmpeg", "storage-dirs"],
+        &[
+            "quorum",
+            "clock",
+            "repair",
+            "rebalance",
+            "scrub",
+            "secret-files",
+            "ffmpeg",
+            "storage-dirs",
+        ],
     );
     assert_checks(&checks, "warning", &["backup", "voters", "copies"]);
     must(&tools, "backup create b");
@@ -180,32 +218,46 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
     let tools = cluster.tools(asked).clone();
     await_problems(cluster.node(asked), &[]);
     await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"up\"}", |nodes| nodes == 3.0);
-    await_metric(cluster.node(asked), "vsd_cluster_disk_left_seconds", |left| left.is_finite() && left > 0.0);
+    await_metric(cluster.node(asked), "vsd_cluster_disk_left_seconds", |left| {
+        left.is_finite() && left > 0.0
+    });
 
     cluster.kill(dead);
     await_problems(cluster.node(asked), &["nodes", "redundancy"]);
     await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"down\"}", |nodes| nodes == 1.0);
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks > 0.0);
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"missing\"}", |chunks| chunks == 0.0);
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| {
+        chunks > 0.0
+    });
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"missing\"}", |chunks| {
+        chunks == 0.0
+    });
     assert_checks(&doctor(&tools, &[]), "failed", &["nodes", "redundancy", "reachable"]);
     let logs = vsctl(&tools, "logs");
     assert!(logs.code == 9 && logs.err.contains(&format!("! n{}", dead + 1)), "{logs}");
 
     must(&tools, "repair pause");
     await_problems(cluster.node(asked), &["nodes", "redundancy", "repair"]);
-    await_metric(cluster.node(asked), "vsd_cluster_paused{work=\"repair\"}", |paused| paused == 1.0);
-    poll_slowly("status to tell", || vsctl(&tools, "status").out().find("repair is paused: `vsctl repair resume`"));
+    await_metric(cluster.node(asked), "vsd_cluster_paused{work=\"repair\"}", |paused| {
+        paused == 1.0
+    });
+    poll_slowly("status to tell", || {
+        vsctl(&tools, "status").out().find("repair is paused: `vsctl repair resume`")
+    });
     must(&tools, "repair resume");
 
     cluster.kill(leader);
-    poll_slowly("the quorum to be missed", || problems(cluster.node(asked)).iter().position(|name| name == "quorum"));
+    poll_slowly("the quorum to be missed", || {
+        problems(cluster.node(asked)).iter().position(|name| name == "quorum")
+    });
     await_metric(cluster.node(asked), "vsd_raft_has_leader", |has| has == 0.0);
     assert_checks(&doctor(&tools, &[]), "failed", &["quorum"]);
     vsctl(&tools, "top --once").ok().says(&["Evening"]);
 
     cluster.restart_all(&[dead, leader]);
     await_problems(cluster.node(asked), &[]);
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks == 0.0);
+    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| {
+        chunks == 0.0
+    });
 }
 
 #[test]
@@ -213,7 +265,10 @@ fn logs_and_events_are_followed_across_a_restart() {
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();
     let follow = |what: &str| {
-        Watched::start(tools.command("vsctl").args([what, "--follow", "-o", "jsonl"]), tools.home().join(what))
+        Watched::start(
+            tools.command("vsctl").args([what, "--follow", "-o", "jsonl"]),
+            tools.home().join(what),
+        )
     };
     let (mut logs, mut events) = (follow("logs"), follow("events"));
     let (is_ready, video_is_ready) = (r#""message":"ready""#, r#""kind":"video_ready""#);
@@ -229,13 +284,27 @@ fn logs_and_events_are_followed_across_a_restart() {
     let [logs, events] = [logs, events].map(|mut watched| {
         signal(watched.child.id(), Signal::SIGINT);
         assert_eq!(watched.await_exit(), 130);
-        Vec::from_iter(watched.shown().lines().map(|line| serde_json::from_str::<Value>(line).expect("it is JSON")))
+        Vec::from_iter(
+            watched
+                .shown()
+                .lines()
+                .map(|line| serde_json::from_str::<Value>(line).expect("it is JSON")),
+        )
     });
-    assert!(logs.is_sorted_by(|line, next| line["seq"].as_u64() < next["seq"].as_u64()), "none twice: {logs:?}");
+    assert!(
+        logs.is_sorted_by(|line, next| line["seq"].as_u64() < next["seq"].as_u64()),
+        "none twice: {logs:?}"
+    );
     assert!(logs.iter().all(|line| line["node"] == "n1"), "{logs:?}");
-    assert!(events.iter().zip(1..).all(|(event, seq)| event["seq"] == seq), "none lost, none twice: {events:?}");
+    assert!(
+        events.iter().zip(1..).all(|(event, seq)| event["seq"] == seq),
+        "none lost, none twice: {events:?}"
+    );
     let ready = events.iter().filter(|event| event["kind"] == "video_ready");
-    assert_eq!(Vec::from_iter(ready.map(|event| text(&event["fields"]["title"]))), ["Before", "After"]);
+    assert_eq!(
+        Vec::from_iter(ready.map(|event| text(&event["fields"]["title"]))),
+        ["Before", "After"]
+    );
 
     assert_eq!(vsctl(&tools, "events -n 2").ok().out().lines().count(), 2);
     vsctl(&tools, "logs n1").ok().says(&["n1 info  ready", &format!("listen={}", node.addr())]);
@@ -247,13 +316,19 @@ fn logs_and_events_are_followed_across_a_restart() {
 fn logs_follow_a_node_that_joins_later() {
     let mut cluster = Cluster::start(1, &[]);
     let tools = cluster.tools(0).clone();
-    let mut logs =
-        Watched::start(tools.command("vsctl").args(["logs", "-f", "-o", "jsonl"]), tools.home().join("logs"));
+    let mut logs = Watched::start(
+        tools.command("vsctl").args(["logs", "-f", "-o", "jsonl"]),
+        tools.home().join("logs"),
+    );
     logs.await_text(r#""node":"n1","kind""#, 1);
     let _ = cluster.add();
     logs.await_text(r#""node":"n2","kind""#, 1);
     let shown = logs.shown();
-    assert_eq!(shown.lines().collect::<BTreeSet<_>>().len(), shown.lines().count(), "none twice: {shown}");
+    assert_eq!(
+        shown.lines().collect::<BTreeSet<_>>().len(),
+        shown.lines().count(),
+        "none twice: {shown}"
+    );
 }
 
 #[test]
@@ -263,10 +338,13 @@ fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     store(&node, 1, "Evening");
     let panes = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
     let frame = vsctl(&tools, "top --once").ok();
-    assert!(program::is_safe_text(&frame.says(&panes).says(&[node.addr(), "LEADER", "Evening", "video ready"]).out()));
+    assert!(program::is_safe_text(
+        &frame.says(&panes).says(&[node.addr(), "LEADER", "Evening", "video ready"]).out()
+    ));
     vsctl(&tools, "top").fails(2, "VS-E0201").says(&["--once"]);
 
-    let line = format!("stty rows 40 cols 120 && '{}' top && stty -a", program::path("vsctl").display());
+    let line =
+        format!("stty rows 40 cols 120 && '{}' top && stty -a", program::path("vsctl").display());
     let mut top = Watched::start(&mut tools.terminal(&line), tools.home().join("screen"));
     top.await_text("Evening", 1);
     // only cells that change are drawn, and no other cell has these letters
@@ -322,21 +400,32 @@ fn json_logs_have_fields_and_a_repeated_warning_once_a_minute() {
     let began = Instant::now();
     for chunk in &chunks[..2] {
         flip_bit(&node, chunk).expect("the bit is flipped");
-        (0..20).for_each(|_| assert_eq!(http::get(node.addr(), &path(chunk)).expect("the node answers").status, 500));
+        (0..20).for_each(|_| {
+            assert_eq!(http::get(node.addr(), &path(chunk)).expect("the node answers").status, 500)
+        });
     }
     assert!(node.metrics()["vsd_log_repeats_total"] >= 30.0);
 
     // the first line with text is the test's own
     let log = node.log();
-    let parse = |line| serde_json::from_str::<Value>(line).unwrap_or_else(|_| panic!("not JSON: {line}"));
+    let parse =
+        |line| serde_json::from_str::<Value>(line).unwrap_or_else(|_| panic!("not JSON: {line}"));
     let lines: Vec<_> = log.trim().lines().skip(1).map(parse).collect();
     assert!(
-        lines.iter().all(|line| ["timestamp", "level", "message"].iter().all(|key| line[key].is_string())),
+        lines
+            .iter()
+            .all(|line| ["timestamp", "level", "message"].iter().all(|key| line[key].is_string())),
         "{log}"
     );
-    assert!(lines.iter().any(|line| line["message"] == "ready" && line["listen"] == node.addr()), "{log}");
+    assert!(
+        lines.iter().any(|line| line["message"] == "ready" && line["listen"] == node.addr()),
+        "{log}"
+    );
     for chunk in &chunks[..2] {
-        let warnings = lines.iter().filter(|line| line["level"] == "WARN" && line["hash"] == chunk["hash"]).count();
+        let warnings = lines
+            .iter()
+            .filter(|line| line["level"] == "WARN" && line["hash"] == chunk["hash"])
+            .count();
         assert!((1..=1 + began.elapsed().as_secs() / 60).contains(&(warnings as u64)), "{log}");
     }
 }
@@ -347,11 +436,16 @@ fn the_metrics_of_earlier_releases_keep_their_names_and_labels() {
     store(&node, 1, "Evening");
     must(node.tools(), "scrub start --wait");
     let served = node.metrics();
-    let earlier = fs::read_to_string(repo::root().join(PREVIOUS).join("metrics.txt")).expect("the file is readable");
+    let earlier = fs::read_to_string(repo::root().join(PREVIOUS).join("metrics.txt"))
+        .expect("the file is readable");
     assert!(earlier.lines().count() > 80);
-    let labels = |series: &str| BTreeSet::from_iter(series.split(['{', ',', '}']).map(str::to_owned));
+    let labels =
+        |series: &str| BTreeSet::from_iter(series.split(['{', ',', '}']).map(str::to_owned));
     let known: BTreeSet<_> = served.keys().map(|series| labels(series)).collect();
-    assert_eq!(Vec::from_iter(earlier.lines().filter(|series| !known.contains(&labels(series)))), [""; 0]);
+    assert_eq!(
+        Vec::from_iter(earlier.lines().filter(|series| !known.contains(&labels(series)))),
+        [""; 0]
+    );
     assert!(served.keys().all(|series| series.starts_with("vsd_")), "{served:?}");
 }
 
@@ -378,13 +472,17 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     vsctl(&tools, "backup create b").ok().says(&["3 added", "needs cluster version 8"]);
     cluster.kill(0);
     cluster.restart(0);
-    vsctl(&tools, "cluster upgrade status").ok().says(&["possible until", "vsctl cluster upgrade finish"]);
+    vsctl(&tools, "cluster upgrade status")
+        .ok()
+        .says(&["possible until", "vsctl cluster upgrade finish"]);
     assert_checks(&doctor(&tools, &["--fix"]), "warning", &["cluster-version"]);
     vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["no node can go back"]);
     must(&tools, "cluster upgrade finish --dry-run");
     assert_eq!(version(&tools), json!([7, true]));
 
-    vsctl(&tools, "cluster upgrade finish --yes").ok().says(&["not possible", "the upgrade is complete"]);
+    vsctl(&tools, "cluster upgrade finish --yes")
+        .ok()
+        .says(&["not possible", "the upgrade is complete"]);
     assert_eq!(version(&tools), json!([8, false]));
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
@@ -394,6 +492,8 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
 fn the_cluster_version_rises_after_the_delay() {
     let began = Instant::now();
     let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
-    poll_slowly("the version to rise", || (version(cluster.tools(0)) == json!([8, false])).then_some(()));
+    poll_slowly("the version to rise", || {
+        (version(cluster.tools(0)) == json!([8, false])).then_some(())
+    });
     assert!(began.elapsed().as_secs() >= 3);
 }

@@ -32,7 +32,8 @@ fn a_data_directory_in_use_is_refused_with_its_process() {
     node.assert_alive();
     let dir = tempfile::tempdir().expect("a temporary folder is created");
     let (data, listen) = (dir.path().join("new"), node.addr().to_owned());
-    let output = run(vsd_command(&["serve", "--bootstrap", "--listen", &listen, "--data-dir"]).arg(&data));
+    let output =
+        run(vsd_command(&["serve", "--bootstrap", "--listen", &listen, "--data-dir"]).arg(&data));
     output.fails(6, "VS-E0601");
     assert!(output.err.contains(&listen), "it names the address: {output}");
 }
@@ -54,7 +55,11 @@ fn other_folders_and_newer_data_directories_are_left_unchanged() {
     fs::create_dir(&foreign).expect("the folder is created");
     fs::write(foreign.join("holiday.jpg"), "x").expect("the file is written");
     serve(&foreign, &["--bootstrap"]).fails(3, "VS-E0302");
-    assert_eq!(fs::read_dir(&foreign).expect("the folder is readable").count(), 1, "nothing was added");
+    assert_eq!(
+        fs::read_dir(&foreign).expect("the folder is readable").count(),
+        1,
+        "nothing was added"
+    );
 
     let mut node = Node::start(&[]);
     let _ = node.stop(Signal::SIGTERM);
@@ -90,19 +95,27 @@ fn configuration_errors_name_the_line() {
     ] {
         let output = check(text);
         output.fails(3, "VS-E0301");
-        let line =
-            |sep: &str| output.err.contains(&format!("line{sep}{place}")) || output.err.contains(&format!(":{place}:"));
+        let line = |sep: &str| {
+            output.err.contains(&format!("line{sep}{place}"))
+                || output.err.contains(&format!(":{place}:"))
+        };
         assert!(line(" "), "line {place}: {output}");
     }
     run(vsd_command(&["check-config"]).arg(dir.path().join("missing.toml"))).fails(3, "VS-E0301");
     let _ = check("[upload]\nconcurrency = 2\n").ok();
     run(vsd_command(&["check-config"]).env("VSD_UPLOAD_CONCURRENCY", "many")).fails(3, "VS-E0301");
-    run(vsd_command(&["serve", "--set", "upload.nonsense=1"]).current_dir(&dir)).fails(3, "VS-E0301");
+    run(vsd_command(&["serve", "--set", "upload.nonsense=1"]).current_dir(&dir))
+        .fails(3, "VS-E0301");
     run(vsd_command(&["serve", "--set", "nonsense"]).current_dir(&dir)).fails(2, "VS-E0201");
 
-    let effective =
-        run(vsd_command(&["check-config", "--print-effective"]).arg(&file).env("VSD_UPLOAD_CONCURRENCY", "3")).ok();
-    assert!(effective.out().contains("concurrency = 3"), "the environment overrides the file: {effective}");
+    let effective = run(vsd_command(&["check-config", "--print-effective"])
+        .arg(&file)
+        .env("VSD_UPLOAD_CONCURRENCY", "3"))
+    .ok();
+    assert!(
+        effective.out().contains("concurrency = 3"),
+        "the environment overrides the file: {effective}"
+    );
     let again = check(&effective.out()).ok();
     assert!(again.err.is_empty(), "{again}");
     let printed = run(vsd_command(&["check-config", "--print-effective"]).arg(&file)).ok();
@@ -124,7 +137,8 @@ fn a_stopped_node_keeps_everything() {
     // also during an upload, which continues by itself after the restart
     let heavy = Clip::Heavy.path();
     let mut command = node.tools().command("vsctl");
-    let upload = start(command.args(["upload", "-o", "jsonl", "--bwlimit", "12MiB/s"]).arg(&heavy), None);
+    let upload =
+        start(command.args(["upload", "-o", "jsonl", "--bwlimit", "12MiB/s"]).arg(&heavy), None);
     wait_for("the upload to be in progress", || (node.spool_bytes() > 4 << 20).then_some(()));
     let _ = node.stop(Signal::SIGTERM);
     node.restart();
@@ -146,9 +160,12 @@ fn vsd_dev_removes_its_data_unless_it_was_there_before() {
         let mut command = vsd_command(&["dev", "--port", &port, "--dir"]);
         let dev = start(command.arg(&library).args(flags).env("HOME", dir.path()), None);
         let addr = format!("127.0.0.1:{port}");
-        wait_for("the node to be ready", || http::get(&addr, "/readyz").filter(|answer| answer.status == 200));
+        wait_for("the node to be ready", || {
+            http::get(&addr, "/readyz").filter(|answer| answer.status == 200)
+        });
         let id = i32::try_from(dev.pid()).expect("a process id fits");
-        nix::sys::signal::kill(nix::unistd::Pid::from_raw(id), signal).expect("the process gets the signal");
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(id), signal)
+            .expect("the process gets the signal");
         let output = dev.wait();
         assert_eq!(output.code, 128 + signal as i32, "{output}");
         // the line is missing when the signal came first
@@ -165,7 +182,8 @@ fn vsd_dev_removes_its_data_unless_it_was_there_before() {
 
 fn put_chunk(node: &Node, asset: u64, bytes: &[u8]) -> (String, Answer) {
     let path = format!("/chunk/{asset}/{}", sha256_of(bytes));
-    let answer = http::ask(node.addr(), "PUT", &path, &[("VS-Index", "0")], bytes).expect("the node answers");
+    let answer = http::ask(node.addr(), "PUT", &path, &[("VS-Index", "0")], bytes)
+        .expect("the node answers");
     (path, answer)
 }
 
@@ -190,15 +208,24 @@ fn chunks_can_be_put_and_read_but_not_deleted_over_http() {
     let whole = ask("GET", &path, &[], &[]);
     assert_eq!(whole.body, chunk);
     let tag = whole.header("etag").expect("the answer has a tag").to_owned();
-    assert!(whole.header("cache-control").is_some_and(|value| value.contains("immutable")), "{whole:?}");
+    assert!(
+        whole.header("cache-control").is_some_and(|value| value.contains("immutable")),
+        "{whole:?}"
+    );
     assert_eq!(ask("GET", &path, &[("If-None-Match", &tag)], &[]).status, 304);
     let part = ask("GET", &path, &[("Range", "bytes=100-199")], &[]);
     assert_eq!((part.status, part.body.as_slice()), (206, &chunk[100..200]));
-    assert_eq!(part.header("content-range"), Some(format!("bytes 100-199/{}", chunk.len()).as_str()));
+    assert_eq!(
+        part.header("content-range"),
+        Some(format!("bytes 100-199/{}", chunk.len()).as_str())
+    );
     assert_eq!(ask("GET", &path, &[("Range", "bytes=-10")], &[]).body, chunk[chunk.len() - 10..]);
     assert_eq!(ask("GET", &path, &[("Range", "bytes=99999999-")], &[]).status, 416);
     let head = ask("HEAD", &path, &[], &[]);
-    assert_eq!((head.status, head.header("content-length")), (200, Some(chunk.len().to_string().as_str())));
+    assert_eq!(
+        (head.status, head.header("content-length")),
+        (200, Some(chunk.len().to_string().as_str()))
+    );
 
     for method in ["DELETE", "POST", "PATCH"] {
         assert!(matches!(ask(method, &path, &[], &[]).status, 404 | 405), "{method}");
@@ -206,47 +233,80 @@ fn chunks_can_be_put_and_read_but_not_deleted_over_http() {
     assert_eq!(ask("GET", &path, &[], &[]).body, chunk, "it is unchanged");
     assert_eq!(put_chunk(&node, asset, chunk).1.status, 200, "it is stored already");
     let (new_path, created) = put_chunk(&node, asset, b"a new chunk");
-    assert_eq!((created.status, ask("GET", &new_path, &[], &[]).body.as_slice()), (201, &b"a new chunk"[..]));
+    assert_eq!(
+        (created.status, ask("GET", &new_path, &[], &[]).body.as_slice()),
+        (201, &b"a new chunk"[..])
+    );
     assert_eq!(ask("PUT", &path, &[("VS-Index", "0")], b"something else").status, 422);
     assert_eq!(ask("GET", &path, &[], &[]).body, chunk, "it is unchanged");
     let long = vec![7; CHUNK_BYTES_MAX + 1];
     assert_eq!(put_chunk(&node, asset, &long).1.status, 413);
     assert_eq!(put_chunk(&node, asset, &long[1..]).1.status, 201, "2 MiB are allowed");
-    for path in ["/chunk/x/y".to_owned(), format!("/chunk/{asset}/00"), format!("/chunk/-1/{}", sha256_of(b""))] {
+    for path in [
+        "/chunk/x/y".to_owned(),
+        format!("/chunk/{asset}/00"),
+        format!("/chunk/-1/{}", sha256_of(b"")),
+    ] {
         assert_eq!(ask("GET", &path, &[], &[]).status, 400, "{path}");
     }
-    assert_eq!(ask("GET", &format!("/chunk/{asset}/{}", sha256_of(b"nowhere")), &[], &[]).status, 404);
-    for (path, status) in
-        [("/livez", 200), ("/readyz", 200), ("/metrics", 200), ("/ping", 200), ("/", 200), ("/../etc/passwd", 404)]
-    {
-        assert_eq!(ask(if path == "/ping" { "HEAD" } else { "GET" }, path, &[], &[]).status, status, "{path}");
+    assert_eq!(
+        ask("GET", &format!("/chunk/{asset}/{}", sha256_of(b"nowhere")), &[], &[]).status,
+        404
+    );
+    for (path, status) in [
+        ("/livez", 200),
+        ("/readyz", 200),
+        ("/metrics", 200),
+        ("/ping", 200),
+        ("/", 200),
+        ("/../etc/passwd", 404),
+    ] {
+        assert_eq!(
+            ask(if path == "/ping" { "HEAD" } else { "GET" }, path, &[], &[]).status,
+            status,
+            "{path}"
+        );
     }
 }
 
 #[tokio::test]
 async fn health_and_reflection_are_served() {
-    use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus, health_client::HealthClient};
+    use tonic_health::pb::{
+        HealthCheckRequest, health_check_response::ServingStatus, health_client::HealthClient,
+    };
     use tonic_reflection::pb::v1::{
         ServerReflectionRequest, server_reflection_client::ServerReflectionClient,
         server_reflection_request::MessageRequest, server_reflection_response::MessageResponse,
     };
     let node = Node::start(&[]);
-    let endpoint =
-        tonic::transport::Endpoint::from_shared(format!("http://{}", node.addr())).expect("the address is valid");
+    let endpoint = tonic::transport::Endpoint::from_shared(format!("http://{}", node.addr()))
+        .expect("the address is valid");
     let channel = endpoint.connect().await.expect("the node accepts connections");
     for service in ["", "vs.v1.Meta", "vs.v1.Upload", "vs.v1.Admin", "vs.v1.Cluster"] {
         let request = HealthCheckRequest { service: service.to_owned() };
         let answer = HealthClient::new(channel.clone()).check(request).await;
-        assert_eq!(answer.map(|answer| answer.into_inner().status()).ok(), Some(ServingStatus::Serving), "{service}");
+        assert_eq!(
+            answer.map(|answer| answer.into_inner().status()).ok(),
+            Some(ServingStatus::Serving),
+            "{service}"
+        );
     }
     let list = MessageRequest::ListServices(String::new());
     let ask = ServerReflectionRequest { host: String::new(), message_request: Some(list) };
-    let stream = ServerReflectionClient::new(channel).server_reflection_info(tokio_stream::once(ask)).await;
+    let stream =
+        ServerReflectionClient::new(channel).server_reflection_info(tokio_stream::once(ask)).await;
     let mut stream = stream.expect("reflection is served").into_inner();
-    let answer = stream.message().await.expect("the node answers").expect("there is a message").message_response;
+    let answer = stream
+        .message()
+        .await
+        .expect("the node answers")
+        .expect("there is a message")
+        .message_response;
     let Some(MessageResponse::ListServicesResponse(list)) = answer else { panic!("{answer:?}") };
     let names: Vec<_> = list.service.into_iter().map(|service| service.name).collect();
-    for service in ["vs.v1.Meta", "vs.v1.Upload", "vs.v1.Admin", "vs.v1.Cluster", "grpc.health.v1.Health"] {
+    for service in
+        ["vs.v1.Meta", "vs.v1.Upload", "vs.v1.Admin", "vs.v1.Cluster", "grpc.health.v1.Health"]
+    {
         assert!(names.iter().any(|name| name == service), "{service} is not among {names:?}");
     }
 }
@@ -263,13 +323,15 @@ fn invalid_bytes_on_the_port_do_no_harm() {
         b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03",
     ];
     for bytes in inputs {
-        let mut stream = std::net::TcpStream::connect(node.addr()).expect("the node accepts connections");
+        let mut stream =
+            std::net::TcpStream::connect(node.addr()).expect("the node accepts connections");
         stream.write_all(bytes).expect("the bytes are sent");
         stream.shutdown(std::net::Shutdown::Write).expect("the connection is half closed");
         let _ = stream.read_to_end(&mut Vec::new());
     }
-    let open: Vec<_> =
-        (0..50).map(|_| std::net::TcpStream::connect(node.addr()).expect("the node accepts connections")).collect();
+    let open: Vec<_> = (0..50)
+        .map(|_| std::net::TcpStream::connect(node.addr()).expect("the node accepts connections"))
+        .collect();
     let _ = node.tools().upload(&Clip::Short.path(), &[]);
     drop(open);
     node.assert_alive();

@@ -19,13 +19,20 @@ fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing(
     let node = Node::start(&[]);
     let [ten, _, two] = [(10, "Show/S1"), (1, "Show 2"), (2, "Show/S1")].map(|(number, folder)| {
         let path = node.work_dir().join(format!("e{number}.mp4"));
-        fs::rename(numbered(Clip::Standard, number, &node.work_dir()), &path).expect("the file is renamed");
+        fs::rename(numbered(Clip::Standard, number, &node.work_dir()), &path)
+            .expect("the file is renamed");
         node.tools().upload(&path, &["--tag", &format!("folder={folder}")]).id
     });
     for (args, code) in [(&["--folder", "show"][..], 0), (&[&two, "nothing", &ten], 5)] {
-        let output = node.tools().vsplay(&[args, &["--headless", "--no-clock", "--status-json", "-"]].concat());
+        let output = node
+            .tools()
+            .vsplay(&[args, &["--headless", "--no-clock", "--status-json", "-"]].concat());
         let ended = output.json_lines().into_iter().filter(|status| status["state"] == "ended");
-        assert_eq!(ended.map(|status| status["video"].clone()).collect::<Vec<_>>(), [two.as_str(), &ten], "{output}");
+        assert_eq!(
+            ended.map(|status| status["video"].clone()).collect::<Vec<_>>(),
+            [two.as_str(), &ten],
+            "{output}"
+        );
         assert_eq!(output.code, code, "{output}");
     }
 }
@@ -35,26 +42,38 @@ fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
     let mut cluster = Cluster::start_with(5, &[], |_, node| node.set_timing(Timing::Standard));
     let (tools, dir) = (cluster.any_node(), cluster.work_dir());
     let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
-        Video::store(&tools, &repeated_numbered(Clip::Standard, VIDEO_BYTES, number, &dir), &["--redundancy", scheme])
+        Video::store(
+            &tools,
+            &repeated_numbered(Clip::Standard, VIDEO_BYTES, number, &dir),
+            &["--redundancy", scheme],
+        )
     });
     await_healthy(&tools, &videos.each_ref());
     let leader = cluster.await_leader();
     let status = |video: &Video| {
-        serde_json::from_str::<Value>(fs::read_to_string(video.path.with_extension("status")).ok()?.lines().last()?)
-            .ok()
+        serde_json::from_str::<Value>(
+            fs::read_to_string(video.path.with_extension("status")).ok()?.lines().last()?,
+        )
+        .ok()
     };
     let players = videos.each_ref().map(|video| {
         let mut player = tools.command("vsplay");
-        player.args([&video.id, "--headless", "--speed", "3", "--report"]).arg(video.path.with_extension("report"));
+        player
+            .args([&video.id, "--headless", "--speed", "3", "--report"])
+            .arg(video.path.with_extension("report"));
         program::start(player.arg("--status-json").arg(video.path.with_extension("status")), None)
     });
     wait_for("both to play", || {
-        videos.iter().try_for_each(|video| (status(video)?["buffer_ms"].as_u64()? > 25_000).then_some(()))
+        videos
+            .iter()
+            .try_for_each(|video| (status(video)?["buffer_ms"].as_u64()? > 25_000).then_some(()))
     });
     let frozen = cluster.others(leader)[0];
     cluster.kill(leader);
     cluster.freeze(frozen);
-    let fetched = videos.each_ref().map(|video| wait_for("a status", || status(video)?["bytes_fetched"].as_u64()));
+    let fetched = videos
+        .each_ref()
+        .map(|video| wait_for("a status", || status(video)?["bytes_fetched"].as_u64()));
     for ((video, player), before) in videos.iter().zip(players).zip(fetched) {
         let _ = player.wait().ok();
         video.assert_played(&video.path.with_extension("report"));

@@ -7,7 +7,9 @@ use vs_tests::{
     Cluster, Mount, Node, Tools,
     media::{Clip, numbered, repeated_numbered},
     program::{self, start},
-    storage::{Video, await_chunk_count, await_healthy, chunk_count, chunk_groups, generate, sum_metric},
+    storage::{
+        Video, await_chunk_count, await_healthy, chunk_count, chunk_groups, generate, sum_metric,
+    },
     wait::poll_slowly,
 };
 
@@ -25,7 +27,9 @@ fn await_state(cluster: &Cluster, at: usize, asked: usize, state: &str) {
 /// Two followers, and the other three nodes with the leader first.
 fn split(cluster: &Cluster) -> ([usize; 2], [usize; 3]) {
     let leader = cluster.await_leader();
-    let [one, other, third, fourth] = cluster.others(leader)[..] else { panic!("a cluster of five") };
+    let [one, other, third, fourth] = cluster.others(leader)[..] else {
+        panic!("a cluster of five")
+    };
     ([one, other], [leader, third, fourth])
 }
 
@@ -48,10 +52,15 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
     assert_eq!(replicated.redundancy(&tools, "owed"), 0, "there are enough other nodes");
     let striped = store(&tools, &cluster, 2, "erasure");
     assert_eq!(striped.scheme(&tools), "erasure(3+2)");
-    assert!(striped.redundancy(&tools, "owed") > 0, "five nodes are needed: {:?}", tools.show(&striped.id));
+    assert!(
+        striped.redundancy(&tools, "owed") > 0,
+        "five nodes are needed: {:?}",
+        tools.show(&striped.id)
+    );
 
     // The last stripe of a track may have fewer than five members, and only such a stripe leaves a node for a handoff.
-    let widths: Vec<_> = chunk_groups(&tools, &striped.id).iter().map(|stripe| stripe.width as u64).collect();
+    let widths: Vec<_> =
+        chunk_groups(&tools, &striped.id).iter().map(|stripe| stripe.width as u64).collect();
     let spare_nodes: u64 = widths.iter().map(|width| 5 - width).sum();
     let stand_ins = striped.redundancy(&tools, "stand_ins");
     eprintln!("stripes of {widths:?} members have {stand_ins} handoffs");
@@ -59,7 +68,11 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
 
     cluster.freeze(frozen);
     let third = store(&tools, &cluster, 3, "replicate:3");
-    assert!(third.redundancy(&tools, "stand_ins") > 0, "two of five nodes are down: {:?}", tools.show(&third.id));
+    assert!(
+        third.redundancy(&tools, "stand_ins") > 0,
+        "two of five nodes are down: {:?}",
+        tools.show(&third.id)
+    );
     let videos = [&replicated, &striped, &third];
     videos.iter().for_each(|video| video.assert_reads(&tools));
     cluster.thaw(frozen);
@@ -104,10 +117,13 @@ fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
         poll_slowly("the session to name the missing nodes", || {
             // three of five nodes may have no leader for a moment
             let listed = tools.vsctl(&["session", "ls", "-o", "json"]);
-            let session = (listed.code == 0).then(|| listed.json())?["items"].as_array()?.last()?.clone();
+            let session =
+                (listed.code == 0).then(|| listed.json())?["items"].as_array()?.last()?.clone();
             let error = session["error"].as_str()?;
             let names_all = missing_ids.iter().all(|node| error.contains(&format!("{node}: ")));
-            (error.contains("need 4") && names_all).then(|| session["id"].as_str().map(str::to_owned)).flatten()
+            (error.contains("need 4") && names_all)
+                .then(|| session["id"].as_str().map(str::to_owned))
+                .flatten()
         })
     };
     let cancelled = upload();
@@ -134,14 +150,24 @@ fn an_upload_sends_each_replica_once_and_needs_two_of_three_nodes() {
     let mut cluster = Cluster::start(3, &[]);
     let all = [0, 1, 2];
     let tools = cluster.any_node();
-    let messages =
-        || ["vsd_upload_puts_total", "vsd_upload_acks_total"].map(|metric| sum_metric(&cluster, &all, metric));
+    let messages = || {
+        ["vsd_upload_puts_total", "vsd_upload_acks_total"]
+            .map(|metric| sum_metric(&cluster, &all, metric))
+    };
     let before = messages();
-    let complete =
-        Video::store(&tools, &numbered(Clip::Standard, 1, &cluster.work_dir()), &["--redundancy", "replicate:3"]);
+    let complete = Video::store(
+        &tools,
+        &numbered(Clip::Standard, 1, &cluster.work_dir()),
+        &["--redundancy", "replicate:3"],
+    );
     let after = messages();
     let expected = f64::from(u32::try_from(complete.chunks).expect("it is small")) * 3.0;
-    assert_eq!([after[0] - before[0], after[1] - before[1]], [expected; 2], "{} chunks", complete.chunks);
+    assert_eq!(
+        [after[0] - before[0], after[1] - before[1]],
+        [expected; 2],
+        "{} chunks",
+        complete.chunks
+    );
     await_healthy(&tools, &[&complete]);
 
     let leader = cluster.await_leader();
@@ -158,7 +184,10 @@ fn an_upload_sends_each_replica_once_and_needs_two_of_three_nodes() {
     let refused = tools.try_upload(&numbered(Clip::Standard, 3, &cluster.work_dir()), &[]);
     assert_eq!(refused.code, 7, "{refused}");
     for at in &followers {
-        assert!(refused.err.contains(cluster.advertised_addr(*at)), "it names the missing nodes: {refused}");
+        assert!(
+            refused.err.contains(cluster.advertised_addr(*at)),
+            "it names the missing nodes: {refused}"
+        );
     }
     // one acknowledged replica is enough to read
     incomplete.assert_downloads(&tools, &["--stale"]);
@@ -185,8 +214,14 @@ fn another_node_holds_replicas_for_a_full_one() {
     let mut cluster = Cluster::start_with(5, &[], prepare);
     let free_bytes = || {
         let mut command = program::bare("df");
-        let output = program::run(command.args(["--output=avail", "--block-size=1"]).arg(&disk)).ok();
-        output.out().lines().last().and_then(|line| line.trim().parse::<u64>().ok()).expect("it is a number")
+        let output =
+            program::run(command.args(["--output=avail", "--block-size=1"]).arg(&disk)).ok();
+        output
+            .out()
+            .lines()
+            .last()
+            .and_then(|line| line.trim().parse::<u64>().ok())
+            .expect("it is a number")
     };
     let mut other_file = fs::File::create(disk.join("foreign")).expect("the file is created");
     let block = vec![1; 1 << 20];

@@ -22,7 +22,9 @@ fn store_videos(cluster: &Cluster) -> Vec<Video> {
     for (number, scheme) in (1..).zip(SCHEMES) {
         let short = numbered(Clip::Standard, number, &cluster.work_dir());
         let long = repeated_numbered(Clip::Standard, VIDEO_BYTES, number, &cluster.work_dir());
-        videos.extend([short, long].map(|file| Video::store(&tools, &file, &["--redundancy", scheme])));
+        videos.extend(
+            [short, long].map(|file| Video::store(&tools, &file, &["--redundancy", scheme])),
+        );
     }
     videos
 }
@@ -40,7 +42,8 @@ fn two_of_five_nodes_may_be_lost() {
 #[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn any_two_of_five_nodes_may_be_lost() {
-    let pairs: Vec<_> = (0..5).flat_map(|one| (one + 1..5).map(move |other| [one, other])).collect();
+    let pairs: Vec<_> =
+        (0..5).flat_map(|one| (one + 1..5).map(move |other| [one, other])).collect();
     assert_survives_losses(&pairs);
 }
 
@@ -89,7 +92,9 @@ fn damaged_chunks_are_found_counted_and_repaired() {
     for (at, chunks) in damaged_nodes.iter().zip(&chunks) {
         assert!(chunks.len() > 10, "{chunks:?}");
         assert_eq!(cluster.terminate(*at), 128 + Signal::SIGTERM as i32);
-        chunks.iter().for_each(|chunk| flip_bit(cluster.node(*at), chunk).expect("the bit is flipped"));
+        chunks
+            .iter()
+            .for_each(|chunk| flip_bit(cluster.node(*at), chunk).expect("the bit is flipped"));
         cluster.restart(*at);
     }
     cluster.any_node().await_available();
@@ -99,14 +104,19 @@ fn damaged_chunks_are_found_counted_and_repaired() {
         // the damage may be found and repaired by then
         let _ = node.tools().vsctl(&["scrub", "start", "--wait"]);
         poll_slowly("the damaged chunks to be repaired", || {
-            let damaged = node.tools().vsctl(&["chunk", "ls", "--damaged", "-o", "json"]).ok().json();
+            let damaged =
+                node.tools().vsctl(&["chunk", "ls", "--damaged", "-o", "json"]).ok().json();
             let metrics = node.metrics();
             let none = damaged["items"].as_array().is_some_and(Vec::is_empty);
             (none && metrics["vsd_damaged_chunks"] == 0.0).then_some(())
         });
         let metrics = node.metrics();
         let found = metrics["vsd_scrub_damaged_total"] + metrics["vsd_corrupt_reads_total"];
-        assert!(found >= f64::from(u32::try_from(chunks.len()).expect("it is small")), "{found} of {}", chunks.len());
+        assert!(
+            found >= f64::from(u32::try_from(chunks.len()).expect("it is small")),
+            "{found} of {}",
+            chunks.len()
+        );
         let _ = node.tools().vsctl(&["chunk", "verify", "--all"]).ok();
         assert_eq!(list_chunks(node).len(), chunks.len());
     }
@@ -127,16 +137,23 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
         }
     });
     let tools = cluster.any_node();
-    let video = Video::store(&tools, &repeated_numbered(Clip::Standard, VIDEO_BYTES, 1, &cluster.work_dir()), &[]);
+    let video = Video::store(
+        &tools,
+        &repeated_numbered(Clip::Standard, VIDEO_BYTES, 1, &cluster.work_dir()),
+        &[],
+    );
     await_healthy(&tools, &[&video]);
     let metrics = cluster.node(two_dirs).metrics();
-    let of_dirs: Vec<_> = metrics.iter().filter(|(name, _)| name.starts_with("vsd_dir_chunks{")).collect();
+    let of_dirs: Vec<_> =
+        metrics.iter().filter(|(name, _)| name.starts_with("vsd_dir_chunks{")).collect();
     assert!(
         of_dirs.len() == 2 && of_dirs.iter().all(|(_, chunks)| **chunks > 0.0),
         "both directories are used: {of_dirs:?}"
     );
     assert_eq!(cluster.terminate(two_dirs), 128 + Signal::SIGTERM as i32);
-    fs::remove_dir_all(&dirs[1]).and_then(|()| fs::create_dir(&dirs[1])).expect("the folder is replaced");
+    fs::remove_dir_all(&dirs[1])
+        .and_then(|()| fs::create_dir(&dirs[1]))
+        .expect("the folder is replaced");
     cluster.restart(two_dirs);
     await_healthy(&tools, &[&video]);
     await_chunk_count(&cluster, &[0, 1, 2], video.chunks);
@@ -150,11 +167,16 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
 fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     let mut cluster = Cluster::start(3, &[]);
     let tools = cluster.any_node();
-    let video = Video::store(&tools, &numbered(Clip::Standard, 1, &cluster.work_dir()), &["--title", "Damaged"]);
+    let video = Video::store(
+        &tools,
+        &numbered(Clip::Standard, 1, &cluster.work_dir()),
+        &["--title", "Damaged"],
+    );
     let other = Video::store(&tools, &numbered(Clip::Standard, 2, &cluster.work_dir()), &[]);
     await_healthy(&tools, &[&video, &other]);
     let asset = tools.show(&video.id)["asset"].clone();
-    let of_video = |at: usize| list_chunks(cluster.node(at)).into_iter().find(|chunk| chunk["asset"] == asset);
+    let of_video =
+        |at: usize| list_chunks(cluster.node(at)).into_iter().find(|chunk| chunk["asset"] == asset);
     let hash = of_video(0).expect("the node has a chunk of the video")["hash"].clone();
     for at in 0..3 {
         let chunk = list_chunks(cluster.node(at))
@@ -169,7 +191,8 @@ fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     (0..3).for_each(|at| drop(cluster.tools(at).vsctl(&["scrub", "start", "--wait"])));
     poll_slowly("the lost chunk to be reported", || {
         let output = tools.vsctl(&["status", "-o", "json"]);
-        (output.code == 0 && output.json()["notes"].to_string().contains("cannot be rebuilt")).then_some(())
+        (output.code == 0 && output.json()["notes"].to_string().contains("cannot be rebuilt"))
+            .then_some(())
     });
     assert_eq!(tools.show(&video.id)["redundancy"]["missing"], 1);
     other.assert_reads(&tools);
@@ -177,7 +200,10 @@ fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     let copy = copy.to_str().expect("the path is UTF-8");
     let download = tools.vsctl(&["download", "--force", &video.id, copy]);
     let played = tools.vsplay(&[&video.id, "--headless", "--no-clock"]);
-    assert!([download.code, played.code].contains(&8), "one of them needs the lost chunk: {download} {played}");
+    assert!(
+        [download.code, played.code].contains(&8),
+        "one of them needs the lost chunk: {download} {played}"
+    );
 
     let again = Video::store(&tools, &video.path, &[]);
     assert_eq!((&again.id, &tools.show(&video.id)["title"]), (&video.id, &"Damaged".into()));
@@ -186,7 +212,8 @@ fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     again.assert_reads(&tools);
     poll_slowly("the report to end", || {
         let output = tools.vsctl(&["status", "-o", "json"]);
-        (output.code == 0 && !output.json()["notes"].to_string().contains("cannot be rebuilt")).then_some(())
+        (output.code == 0 && !output.json()["notes"].to_string().contains("cannot be rebuilt"))
+            .then_some(())
     });
     cluster.assert_raft_safety();
 }

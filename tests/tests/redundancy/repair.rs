@@ -3,8 +3,8 @@
 use vs_tests::{
     Cluster, Output, Tools,
     storage::{
-        Video, await_healthy, await_repair_idle, await_repair_running, chunk_count, generate, list_chunks,
-        repair_status,
+        Video, await_healthy, await_repair_idle, await_repair_running, chunk_count, generate,
+        list_chunks, repair_status,
     },
     wait::poll_slowly,
 };
@@ -20,8 +20,9 @@ const LEADERS_KILLED: usize = 3;
 /// A replicated video and a striped one.
 fn videos(cluster: &Cluster) -> [Video; 2] {
     let tools = cluster.any_node();
-    [(1, "replicate:3"), (2, "erasure")]
-        .map(|(number, scheme)| generate(cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme]))
+    [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
+        generate(cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme])
+    })
 }
 
 /// A follower that is not the node by which others join.
@@ -101,7 +102,9 @@ fn five_of_six_nodes_repair_everything() {
     cluster.restart_all(&lost);
     await_healthy(&tools, &videos);
 
-    poll_slowly("the dead node to be removable", || (remove(&tools, &dead_id).code == 0).then_some(()));
+    poll_slowly("the dead node to be removable", || {
+        (remove(&tools, &dead_id).code == 0).then_some(())
+    });
     cluster.replace(dead);
     let new_id = poll_slowly("the new node", || cluster.id(dead, 0).filter(|id| *id != dead_id));
     poll_slowly("the new node to get chunks", || {
@@ -185,7 +188,8 @@ fn a_former_leader_that_continues_late_does_no_harm() {
     poll_slowly("the frozen node to leave the layout", || {
         let shown = tools.vsctl(&["layout", "show", "-o", "json"]);
         let id = cluster.id(frozen, leader)?;
-        (shown.code == 0 && !shown.json()["nodes"].to_string().contains(&format!("\"{id}\""))).then_some(())
+        (shown.code == 0 && !shown.json()["nodes"].to_string().contains(&format!("\"{id}\"")))
+            .then_some(())
     });
     videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
     cluster.thaw(frozen);

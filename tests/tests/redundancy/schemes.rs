@@ -38,7 +38,13 @@ fn await_scheme(tools: &Tools, video: &Video, scheme: &str) {
 
 fn notes(tools: &Tools) -> Vec<String> {
     let notes = tools.vsctl(&["status", "-o", "json"]).ok().json()["notes"].clone();
-    notes.as_array().expect("notes are a list").iter().filter_map(Value::as_str).map(str::to_owned).collect()
+    notes
+        .as_array()
+        .expect("notes are a list")
+        .iter()
+        .filter_map(Value::as_str)
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Each new node up to the third gets a replica; with the fifth, stripes are possible.
@@ -55,7 +61,8 @@ fn a_cluster_that_grows_from_one_node_to_five_uses_more_redundancy() {
         await_chunk_count(&cluster, &(0..nodes).collect::<Vec<_>>(), video.chunks);
         let replicas = u64::try_from(nodes).expect("it is small");
         poll_slowly("the size on disk to be reported", || {
-            (tools.show(&video.id)["physical_bytes"] == video.logical_bytes * replicas).then_some(())
+            (tools.show(&video.id)["physical_bytes"] == video.logical_bytes * replicas)
+                .then_some(())
         });
     }
     await_healthy(&tools, &[&video]);
@@ -69,8 +76,12 @@ fn a_cluster_that_grows_from_one_node_to_five_uses_more_redundancy() {
 
     let _ = cluster.add();
     let replicas = 3 * (video.chunks + deferred.chunks);
-    poll_slowly("the fourth node to get chunks", || (chunk_count(&cluster, &[3]) > 0).then_some(()));
-    poll_slowly("three replicas of each chunk", || (chunk_count(&cluster, &[0, 1, 2, 3]) == replicas).then_some(()));
+    poll_slowly("the fourth node to get chunks", || {
+        (chunk_count(&cluster, &[3]) > 0).then_some(())
+    });
+    poll_slowly("three replicas of each chunk", || {
+        (chunk_count(&cluster, &[0, 1, 2, 3]) == replicas).then_some(())
+    });
     await_healthy(&tools, &[&video, &deferred]);
 
     let _ = cluster.add();
@@ -94,8 +105,12 @@ fn await_only_scheme(cluster: &Cluster, video: &Video, scheme: &str) {
     await_healthy(&tools, &[video]);
     poll_slowly("old chunks to be deleted", || {
         let disk_ratio = disk_ratio(cluster, video);
-        (if scheme == ERASURE { disk_ratio < ERASURE_RATIO_MAX } else { (disk_ratio - REPLICATED_RATIO).abs() < 0.01 })
-            .then_some(())
+        (if scheme == ERASURE {
+            disk_ratio < ERASURE_RATIO_MAX
+        } else {
+            (disk_ratio - REPLICATED_RATIO).abs() < 0.01
+        })
+        .then_some(())
     });
 }
 
@@ -110,7 +125,9 @@ fn a_video_changes_its_scheme_while_it_is_downloaded() {
     let redundancy = |args: &[&str]| drop(tools.vsctl(&[&["redundancy"], args].concat()).ok());
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
-        let threads = [scope.spawn(repeat(&is_stopped, &downloads, |_| video.assert_downloads(&viewer, &[])))];
+        let threads =
+            [scope
+                .spawn(repeat(&is_stopped, &downloads, |_| video.assert_downloads(&viewer, &[])))];
         let await_change = |scheme: &str| {
             await_only_scheme(&cluster, &video, scheme);
             await_progress(&[&downloads], &threads);
@@ -141,7 +158,9 @@ async fn count_view(cluster: &Cluster, video: &Video) {
 fn a_video_with_views_is_replicated_until_it_is_cold_again() {
     let mut cluster = Cluster::start(5, &[]);
     let tools = cluster.any_node();
-    let limits = |hot: &str, cold: &str| tools.configure(&[("policy.hot_views", hot), ("policy.cold_views", cold)]);
+    let limits = |hot: &str, cold: &str| {
+        tools.configure(&[("policy.hot_views", hot), ("policy.cold_views", cold)])
+    };
     tools.configure(&[("drop.delay", "1s")]);
     limits("2", "1");
     let video = store(&cluster, 1, &[]);
@@ -149,7 +168,10 @@ fn a_video_with_views_is_replicated_until_it_is_cold_again() {
     tools.configure(&[("policy.min_age", "0s")]);
     await_only_scheme(&cluster, &video, ERASURE);
 
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("the runtime starts");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("the runtime starts");
     poll_slowly("enough views", || {
         runtime.block_on(count_view(&cluster, &video));
         show_redundancy(&tools, &video)["views"].as_u64().filter(|views| *views > 2)
@@ -159,7 +181,11 @@ fn a_video_with_views_is_replicated_until_it_is_cold_again() {
 
     let views = show_redundancy(&tools, &video)["views"].as_u64().expect("views are a number");
     limits(&(views + 100).to_string(), &(views - 1).to_string());
-    assert_eq!(show_redundancy(&tools, &video)["wanted"], REPLICATED, "its views are between the limits");
+    assert_eq!(
+        show_redundancy(&tools, &video)["wanted"],
+        REPLICATED,
+        "its views are between the limits"
+    );
     limits(&(views + 100).to_string(), &(views + 50).to_string());
     await_only_scheme(&cluster, &video, ERASURE);
     video.assert_reads(&tools);

@@ -24,7 +24,8 @@ fn nothing_acknowledged_is_lost_in_fifty_kills() {
 #[ignore = "takes minutes; run by `make long`"]
 fn nothing_acknowledged_is_lost_in_a_storm_of_faults() {
     let given = std::env::var("VS_STORM_MINUTES").ok();
-    let minutes = given.map_or(STORM_MINUTES, |minutes| minutes.parse().expect("VS_STORM_MINUTES is a number"));
+    let minutes = given
+        .map_or(STORM_MINUTES, |minutes| minutes.parse().expect("VS_STORM_MINUTES is a number"));
     survive_storm(Duration::from_secs_f64(60.0 * minutes));
 }
 

@@ -43,7 +43,8 @@ fn links_lead_somewhere() {
         let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
         let text = repo::text(name).expect("pages are text");
         for link in links(&text).into_iter().filter(|link| !link.contains("://")) {
-            let (file, anchor) = link.split_once('#').map_or((link, None), |(file, anchor)| (file, Some(anchor)));
+            let (file, anchor) =
+                link.split_once('#').map_or((link, None), |(file, anchor)| (file, Some(anchor)));
             let target = if file.is_empty() { name.clone() } else { below(folder, file) };
             let is_there = match anchor {
                 Some(anchor) => pages.get(&target).is_some_and(|anchors| anchors.contains(anchor)),
@@ -75,8 +76,9 @@ fn what_comments_cite_exists() {
     let pages = pages();
     let promises = repo::text(PROMISES).expect("the guide has its promises");
     let mut missing = BTreeSet::new();
-    for name in
-        repo::files().iter().filter(|name| [".rs", ".proto", ".toml", ".sh"].iter().any(|end| name.ends_with(end)))
+    for name in repo::files()
+        .iter()
+        .filter(|name| [".rs", ".proto", ".toml", ".sh"].iter().any(|end| name.ends_with(end)))
     {
         let text = repo::text(name).expect("sources are text");
         let sign = if name.ends_with(".rs") || name.ends_with(".proto") { "//" } else { "#" };
@@ -95,8 +97,12 @@ fn what_comments_cite_exists() {
                     missing.insert(format!("{name}: {word} is not in {PROMISES}"));
                 }
             }
-            if comment.contains(concat!("DESIGN", " §")) || comment.contains(concat!("CLI", " §")) {
-                missing.insert(format!("{name}: cites a document that is not here: {}", comment.trim()));
+            if comment.contains(concat!("DESIGN", " §")) || comment.contains(concat!("CLI", " §"))
+            {
+                missing.insert(format!(
+                    "{name}: cites a document that is not here: {}",
+                    comment.trim()
+                ));
             }
         }
     }
@@ -112,13 +118,29 @@ fn is_promise(word: &str) -> bool {
 /// Files and folders of the repository that a page names between backticks.
 #[test]
 fn files_named_in_the_guide_exist() {
-    let tops = ["vsd/", "vsctl/", "vsplay/", "proto/", "tests/", "config/", "man/", "completions/", ".dev/"];
+    let tops = [
+        "vsd/",
+        "vsctl/",
+        "vsplay/",
+        "proto/",
+        "tests/",
+        "config/",
+        "man/",
+        "completions/",
+        ".dev/",
+    ];
     let mut missing = BTreeSet::new();
     for name in pages().keys() {
         let text = repo::text(name).expect("pages are text");
-        for word in text.split('`').skip(1).step_by(2).filter(|word| tops.iter().any(|top| word.starts_with(top))) {
-            let is_pattern =
-                word.contains(['*', '{', '<', '…', ' ', ':', '$']) || word.contains("NAME") || word.contains("VERB");
+        for word in text
+            .split('`')
+            .skip(1)
+            .step_by(2)
+            .filter(|word| tops.iter().any(|top| word.starts_with(top)))
+        {
+            let is_pattern = word.contains(['*', '{', '<', '…', ' ', ':', '$'])
+                || word.contains("NAME")
+                || word.contains("VERB");
             if !is_pattern && !repo::root().join(word).exists() {
                 missing.insert(format!("{name}: {word}"));
             }
@@ -130,7 +152,10 @@ fn files_named_in_the_guide_exist() {
 /// The readers find what they are there to find.
 #[test]
 fn the_readers_see() {
-    assert_eq!(anchors("# A b: `c`\n```\n# no\n```\n## DUR-1: x, y"), ["a-b-c", "dur-1-x-y"].map(str::to_owned).into());
+    assert_eq!(
+        anchors("# A b: `c`\n```\n# no\n```\n## DUR-1: x, y"),
+        ["a-b-c", "dur-1-x-y"].map(str::to_owned).into()
+    );
     assert_eq!(links("[a](b.md#c) and [d](../e)"), ["b.md#c", "../e"]);
     assert_eq!(below("man/guide", "../../vsd/x"), "vsd/x");
     assert!(is_promise("DUR-1") && !is_promise("DUR-") && !is_promise("UTF-8"));

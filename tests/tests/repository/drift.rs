@@ -28,7 +28,10 @@ fn man_pages_and_completions_are_what_the_code_says() {
     if is_fixing() {
         fs::create_dir_all(&man).expect("a folder");
         // the guide beside them is written by hand
-        let pages = fs::read_dir(&man).expect("a readable folder").flatten().filter(|entry| entry.path().is_file());
+        let pages = fs::read_dir(&man)
+            .expect("a readable folder")
+            .flatten()
+            .filter(|entry| entry.path().is_file());
         pages.for_each(|page| fs::remove_file(page.path()).expect("an old page"));
         for command in commands() {
             docs::generate(&command, &man, &completions).expect("written");
@@ -65,7 +68,11 @@ fn config_page() -> String {
             let variable = format!("VSD_{section}_{key}").to_uppercase();
             page.push_str(&format!(".TP\n.B {}\n", roff(key)));
             page.push_str(&remarks.iter().map(|remark| roff(remark) + "\n").collect::<String>());
-            page.push_str(&format!("Default: {}. Environment: {}.\n", roff(default), roff(&variable)));
+            page.push_str(&format!(
+                "Default: {}. Environment: {}.\n",
+                roff(default),
+                roff(&variable)
+            ));
             remarks.clear();
         } else {
             // Remarks that no key follows are about the whole.
@@ -96,7 +103,10 @@ fn every_key_of_the_configuration_has_a_paragraph_in_the_manual() {
             assert!(page.contains(&format!(".B {key}\n")), "{section}.{key}");
         }
     }
-    assert!(page.lines().all(|line| !line.starts_with('\'')), "a line that roff would obey: {page}");
+    assert!(
+        page.lines().all(|line| !line.starts_with('\'')),
+        "a line that roff would obey: {page}"
+    );
 }
 
 #[test]
@@ -119,12 +129,14 @@ fn check_help(command: &Command, above: &str, found: &mut Vec<String>) {
         found.push(format!("`{path}` has {examples} examples"));
     }
     for help in [command.clone().render_help(), command.clone().render_long_help()] {
-        let wide = help.to_string().lines().filter(|line| line.chars().count() > HELP_COLUMNS).count();
+        let wide =
+            help.to_string().lines().filter(|line| line.chars().count() > HELP_COLUMNS).count();
         if wide > 0 {
             found.push(format!("`{path} --help` has {wide} lines wider than {HELP_COLUMNS}"));
         }
     }
-    let subcommands = command.get_subcommands().filter(|sub| !sub.is_hide_set() && sub.get_name() != "help");
+    let subcommands =
+        command.get_subcommands().filter(|sub| !sub.is_hide_set() && sub.get_name() != "help");
     for sub in subcommands {
         check_help(sub, &path, found);
     }
@@ -134,7 +146,9 @@ fn check_help(command: &Command, above: &str, found: &mut Vec<String>) {
 fn examples(text: &str, path: &str) -> usize {
     let shows = |line: &&str| {
         let line = line.trim_start();
-        line.starts_with(path) || line.contains(&format!("| {path}")) || line.contains(&format!("xargs {path}"))
+        line.starts_with(path)
+            || line.contains(&format!("| {path}"))
+            || line.contains(&format!("xargs {path}"))
     };
     text.lines().filter(shows).count()
 }
@@ -162,7 +176,10 @@ fn assert_shell_reads_its_scripts(shell: &str) {
     let (_, completions) = folders();
     let home = tempfile::tempdir().expect("a temporary folder is created");
     for script in fs::read_dir(completions.join(shell)).expect("`make fix` writes it").flatten() {
-        let said = program::run(program::bare(shell).env("HOME", home.path()).arg("-n").arg(script.path())).ok();
+        let said = program::run(
+            program::bare(shell).env("HOME", home.path()).arg("-n").arg(script.path()),
+        )
+        .ok();
         assert!(said.err.is_empty(), "{said}");
     }
 }

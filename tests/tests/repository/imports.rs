@@ -95,25 +95,37 @@ struct Imports {
 impl Imports {
     fn of(folder: &str) -> Self {
         let below = format!("{folder}/");
-        let files: Vec<_> = repo::files().into_iter().filter(|name| name.starts_with(&below)).collect();
+        let files: Vec<_> =
+            repo::files().into_iter().filter(|name| name.starts_with(&below)).collect();
         let tests = repo::test_modules(&files);
-        let shipped =
-            files.iter().filter(|name| name.ends_with(".rs") && !tests.iter().any(|test| name.starts_with(test)));
+        let shipped = files.iter().filter(|name| {
+            name.ends_with(".rs") && !tests.iter().any(|test| name.starts_with(test))
+        });
         let sources: BTreeMap<Module, String> = shipped
             .map(|name| {
-                (module_of(&name[below.len()..]), repo::without_tests(&repo::text(name).expect("sources are text")))
+                (
+                    module_of(&name[below.len()..]),
+                    repo::without_tests(&repo::text(name).expect("sources are text")),
+                )
             })
             .collect();
         assert!(!sources.is_empty(), "{folder} has sources");
         let modules: BTreeSet<_> = sources.keys().cloned().collect();
-        let uses = sources.iter().map(|(module, text)| (module.clone(), used(module, text, &modules))).collect();
+        let uses = sources
+            .iter()
+            .map(|(module, text)| (module.clone(), used(module, text, &modules)))
+            .collect();
         Self { uses }
     }
 
     /// Files that use what the file above them defines or hands on.
     fn upward_imports(&self) -> Vec<String> {
-        let pairs = self.uses.iter().flat_map(|(module, used)| used.iter().map(move |other| (module, other)));
-        let above = pairs.filter(|(module, other)| module.len() > other.len() && module.starts_with(other));
+        let pairs = self
+            .uses
+            .iter()
+            .flat_map(|(module, used)| used.iter().map(move |other| (module, other)));
+        let above =
+            pairs.filter(|(module, other)| module.len() > other.len() && module.starts_with(other));
         above.map(|(module, other)| format!("{} uses {}", shown(module), shown(other))).collect()
     }
 
@@ -150,7 +162,9 @@ impl Imports {
 
     /// Uses that run against the order of the folders.
     fn upwards(&self, layers: &[&str]) -> Vec<String> {
-        let layer = |module: &Module| layers.iter().position(|name| module.first().is_some_and(|first| first == name));
+        let layer = |module: &Module| {
+            layers.iter().position(|name| module.first().is_some_and(|first| first == name))
+        };
         let mut found = Vec::new();
         for (module, used) in self.uses.iter().filter(|(module, _)| !module.is_empty()) {
             let own = layer(module);
@@ -172,12 +186,17 @@ fn shown(module: &Module) -> String {
 fn module_of(file: &str) -> Module {
     let path = file.trim_end_matches(".rs");
     let path = path.strip_suffix("/mod").unwrap_or(path);
-    if matches!(path, "lib" | "main" | "mod") { Vec::new() } else { path.split('/').map(str::to_owned).collect() }
+    if matches!(path, "lib" | "main" | "mod") {
+        Vec::new()
+    } else {
+        path.split('/').map(str::to_owned).collect()
+    }
 }
 
 /// The modules that a source names.
 fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module> {
-    let code: Vec<_> = text.lines().map(|line| line.split("//").next().unwrap_or_default()).collect();
+    let code: Vec<_> =
+        text.lines().map(|line| line.split("//").next().unwrap_or_default()).collect();
     let code = code.join("\n");
     let words = words(&code);
     let mut paths = Vec::new();
@@ -186,9 +205,14 @@ fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module
         let starts = at == 0 || words[at - 1] != "::";
         if words[at] == "use" && starts {
             at = tree(&words, at + 1, &[], &mut paths);
-        } else if matches!(words[at], "crate" | "super" | "self") && words.get(at + 1) == Some(&"::") && starts {
+        } else if matches!(words[at], "crate" | "super" | "self")
+            && words.get(at + 1) == Some(&"::")
+            && starts
+        {
             let mut path = vec![words[at]];
-            while words.get(at + 1) == Some(&"::") && words.get(at + 2).is_some_and(|word| is_name(word)) {
+            while words.get(at + 1) == Some(&"::")
+                && words.get(at + 2).is_some_and(|word| is_name(word))
+            {
                 path.push(words[at + 2]);
                 at += 2;
             }
@@ -197,8 +221,13 @@ fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module
         at += 1;
     }
     // Rust puts an exported macro at the root of its crate, whichever file defines it
-    paths.retain(|path| !matches!(path[..], ["crate", name] if code.contains(&format!("{name}!("))));
-    paths.iter().filter_map(|path| resolve(own, path, modules)).filter(|module| module != own).collect()
+    paths
+        .retain(|path| !matches!(path[..], ["crate", name] if code.contains(&format!("{name}!("))));
+    paths
+        .iter()
+        .filter_map(|path| resolve(own, path, modules))
+        .filter(|module| module != own)
+        .collect()
 }
 
 /// The deepest module that a path leads to, if it stays in the crate.
@@ -224,7 +253,12 @@ fn resolve(own: &Module, path: &[&str], modules: &BTreeSet<Module>) -> Option<Mo
 }
 
 /// Reads the tree of a `use` from `at`, and gives the place behind it.
-fn tree<'a>(words: &[&'a str], mut at: usize, above: &[&'a str], paths: &mut Vec<Vec<&'a str>>) -> usize {
+fn tree<'a>(
+    words: &[&'a str],
+    mut at: usize,
+    above: &[&'a str],
+    paths: &mut Vec<Vec<&'a str>>,
+) -> usize {
     let mut path = above.to_vec();
     while let Some(word) = words.get(at) {
         match *word {
@@ -276,24 +310,47 @@ fn imports_run_one_way() {
     let folders = LAYERS.iter().copied().chain(FLAT.iter().map(|folder| (*folder, &[][..])));
     for (folder, layers) in folders {
         let imports = Imports::of(folder);
-        found.extend(imports.circles().into_iter().map(|what| format!("{folder}: a circle: {what}")));
-        found.extend(imports.upward_imports().into_iter().map(|what| format!("{folder}: from the file above: {what}")));
+        found.extend(
+            imports.circles().into_iter().map(|what| format!("{folder}: a circle: {what}")),
+        );
+        found.extend(
+            imports
+                .upward_imports()
+                .into_iter()
+                .map(|what| format!("{folder}: from the file above: {what}")),
+        );
         if !layers.is_empty() {
-            found.extend(imports.upwards(layers).into_iter().map(|what| format!("{folder}: upwards: {what}")));
+            found.extend(
+                imports
+                    .upwards(layers)
+                    .into_iter()
+                    .map(|what| format!("{folder}: upwards: {what}")),
+            );
         }
     }
-    assert!(found.is_empty(), "{} imports, see man/guide/architecture.md#imports: {found:#?}", found.len());
+    assert!(
+        found.is_empty(),
+        "{} imports, see man/guide/architecture.md#imports: {found:#?}",
+        found.len()
+    );
 }
 
 /// The reader finds what it is there to find.
 #[test]
 fn the_reader_sees() {
     let names = ["", "a", "a::b", "a::c", "d"];
-    let module = |name: &&str| name.split("::").filter(|part| !part.is_empty()).map(str::to_owned).collect::<Module>();
+    let module = |name: &&str| {
+        name.split("::").filter(|part| !part.is_empty()).map(str::to_owned).collect::<Module>()
+    };
     let modules: BTreeSet<_> = names.iter().map(module).collect();
-    let used = |own: &str, text: &str| used(&module(&own), text, &modules).iter().map(shown).collect::<Vec<_>>();
+    let used = |own: &str, text: &str| {
+        used(&module(&own), text, &modules).iter().map(shown).collect::<Vec<_>>()
+    };
     assert_eq!(used("a::b", "use super::{c::X, Y};\nuse std::fmt;"), ["a", "a::c"]);
-    assert_eq!(used("a", "pub use b::{self, Z as W};\nfn f() { crate::d::g(); } // crate::a::c"), ["a::b", "d"]);
+    assert_eq!(
+        used("a", "pub use b::{self, Z as W};\nfn f() { crate::d::g(); } // crate::a::c"),
+        ["a::b", "d"]
+    );
     assert_eq!(used("d", "use crate::{a::{b::*, c}, X};"), ["lib", "a::b", "a::c"]);
     let uses = BTreeMap::from([
         (module(&"a"), BTreeSet::from([module(&"d")])),

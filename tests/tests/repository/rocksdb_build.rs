@@ -23,12 +23,16 @@ fn write_script(path: &Path, text: &str) {
 /// Sources as librocksdb-sys lays them out. The two files of the first unit define the same private name.
 fn write_sources(sources: &Path) {
     fs::create_dir_all(sources.join("rocksdb")).expect("the folder is created");
-    fs::write(sources.join("build_version.cc"), "int build_version() { return 1; }\n").expect("it is written");
+    fs::write(sources.join("build_version.cc"), "int build_version() { return 1; }\n")
+        .expect("it is written");
 
     let mut list = String::new();
     for number in 0..FILES {
-        let private = if number % UNITS == 0 { "clash".to_owned() } else { format!("private{number}") };
-        let code = format!("static int {private} = {number};\nint function{number}() {{ return {private}; }}\n");
+        let private =
+            if number % UNITS == 0 { "clash".to_owned() } else { format!("private{number}") };
+        let code = format!(
+            "static int {private} = {number};\nint function{number}() {{ return {private}; }}\n"
+        );
         fs::write(sources.join(format!("rocksdb/file{number}.cc")), code).expect("it is written");
         list += &format!("file{number}.cc\n");
     }
@@ -62,10 +66,15 @@ fn a_build_that_was_interrupted_goes_on_with_the_missing_units() {
     let log = fs::read_to_string(compiler.with_extension("log")).expect("units were compiled");
     let mut compiled: Vec<_> = log.lines().collect();
     compiled.sort_unstable();
-    assert!(compiled.is_sorted_by(|one, next| one != next), "a unit was compiled twice: {compiled:?}");
+    assert!(
+        compiled.is_sorted_by(|one, next| one != next),
+        "a unit was compiled twice: {compiled:?}"
+    );
     assert!(compiled.contains(&"unit00-aa.cc"), "the clash was not split: {compiled:?}");
 
-    let symbols = program::run(program::bare("nm").arg("--demangle").arg(path("out/librocksdb.a"))).ok().out();
+    let symbols = program::run(program::bare("nm").arg("--demangle").arg(path("out/librocksdb.a")))
+        .ok()
+        .out();
     for number in 0..FILES {
         assert_eq!(symbols.matches(&format!(" T function{number}()")).count(), 1, "{symbols}");
     }
@@ -74,7 +83,8 @@ fn a_build_that_was_interrupted_goes_on_with_the_missing_units() {
 /// The folder that `.dev/env.sh` chooses and whether it is linked statically, as a line of output.
 fn choice(cache: &Path, variables: &[(&str, &str)]) -> Output {
     let mut command = program::bare("sh");
-    command.args(["-c", r#". .dev/env.sh && echo "$ROCKSDB_LIB_DIR static=${ROCKSDB_STATIC:-no}""#]);
+    command
+        .args(["-c", r#". .dev/env.sh && echo "$ROCKSDB_LIB_DIR static=${ROCKSDB_STATIC:-no}""#]);
     command.current_dir(repo::root()).env("XDG_CACHE_HOME", cache).envs(variables.iter().copied());
     program::run(&mut command).ok()
 }
@@ -88,15 +98,19 @@ fn programs_that_are_installed_never_get_the_shared_library() {
         compiled="$0/v-stack/rocksdb-$crate-$(uname -m)-gcc$(g++ -dumpfullversion)"
         mkdir -p "$fetched/lib" "$compiled"
         touch "$fetched/complete" "$fetched/lib/librocksdb.so" "$compiled/librocksdb.a""#;
-    let _ =
-        program::run(program::bare("sh").args(["-ec", fill_cache]).arg(cache.path()).current_dir(repo::root())).ok();
+    let _ = program::run(
+        program::bare("sh").args(["-ec", fill_cache]).arg(cache.path()).current_dir(repo::root()),
+    )
+    .ok();
 
     let for_tests = choice(cache.path(), &[]).out();
     let shared = for_tests.strip_suffix(" static=no\n").expect("tests take the shared library");
     assert!(shared.ends_with("-conda/lib"), "{shared}");
 
     // The second is a shell in which the file was sourced before.
-    for variables in [&[("VS_ROCKSDB", "source")][..], &[("VS_ROCKSDB", "source"), ("ROCKSDB_LIB_DIR", shared)]] {
+    for variables in
+        [&[("VS_ROCKSDB", "source")][..], &[("VS_ROCKSDB", "source"), ("ROCKSDB_LIB_DIR", shared)]]
+    {
         choice(cache.path(), variables).says(&["-gcc", " static=1"]);
     }
 }

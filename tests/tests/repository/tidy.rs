@@ -26,7 +26,8 @@ const VSD_ONLY: &[&str] = &["openraft", "rocksdb"];
 /// Crates that decide and never act.
 const CORES: &[&str] = &["proto/core", "vsd/core", "vsplay/core"];
 /// These would bring clocks, sockets and files in by the back door.
-const NOT_IN_CORES: &[&str] = &["tokio", "nix", "hyper", "tonic", "axum", "rand", "jiff", "tempfile"];
+const NOT_IN_CORES: &[&str] =
+    &["tokio", "nix", "hyper", "tonic", "axum", "rand", "jiff", "tempfile"];
 /// Parts of `std` that touch the world, and clocks.
 const WORLDLY: &[&str] = &["fs", "net", "thread", "env", "process"];
 const CLOCKS: &[&str] = &["Instant::now", "SystemTime::now", "UNIX_EPOCH.elapsed"];
@@ -52,23 +53,35 @@ const COLUMNS_MAX: usize = 132;
 /// Longest function, from its first line to its last.
 const FUNCTION_LINES_MAX: usize = 100;
 /// Files that a program wrote.
-const GENERATED: &[&str] =
-    &["proto/wire/src/generated/", "man/", "completions/", "Cargo.lock", "vsd/src/gateway/assets/hls."];
+const GENERATED: &[&str] = &[
+    "proto/wire/src/generated/",
+    "man/",
+    "completions/",
+    "Cargo.lock",
+    "vsd/src/gateway/assets/hls.",
+];
 
 /// The workspace's packages with the names of all that they depend on, for whatever purpose.
 fn packages() -> BTreeMap<String, (BTreeSet<String>, BTreeSet<String>)> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let mut command = std::process::Command::new(cargo);
-    command.args(["metadata", "--no-deps", "--offline", "--format-version", "1"]).current_dir(repo::root());
+    command
+        .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
+        .current_dir(repo::root());
     let said = vs_tests::program::run(&mut command).ok().json();
     let names = |package: &serde_json::Value, normal_only: bool| {
         let dependencies = package["dependencies"].as_array().into_iter().flatten();
         let wanted = dependencies.filter(|dependency| !normal_only || dependency["kind"].is_null());
-        wanted.filter_map(|dependency| Some(dependency["name"].as_str()?.to_owned())).collect::<BTreeSet<_>>()
+        wanted
+            .filter_map(|dependency| Some(dependency["name"].as_str()?.to_owned()))
+            .collect::<BTreeSet<_>>()
     };
     let packages = said["packages"].as_array().expect("packages").iter();
     let named = |package: &serde_json::Value| {
-        (package["name"].as_str().expect("a name").to_owned(), (names(package, false), names(package, true)))
+        (
+            package["name"].as_str().expect("a name").to_owned(),
+            (names(package, false), names(package, true)),
+        )
     };
     packages.map(named).collect()
 }
@@ -80,11 +93,16 @@ fn dependencies_point_one_way() {
     assert_eq!(packages.keys().cloned().collect::<BTreeSet<_>>(), known, "the crates of the guide");
     for (name, allowed) in MAY_USE {
         let (all, _) = &packages[*name];
-        let own: Vec<_> =
-            all.iter().filter(|used| known.contains(*used) && !allowed.contains(&used.as_str())).collect();
+        let own: Vec<_> = all
+            .iter()
+            .filter(|used| known.contains(*used) && !allowed.contains(&used.as_str()))
+            .collect();
         assert!(own.is_empty(), "{name} must not use {own:?}");
         for only in VSD_ONLY {
-            assert!(*name == "vsd" || !all.contains(*only), "{name} uses {only}: that is vsd's alone");
+            assert!(
+                *name == "vsd" || !all.contains(*only),
+                "{name} uses {only}: that is vsd's alone"
+            );
         }
     }
 }
@@ -115,12 +133,13 @@ fn cores_decide_and_never_act() {
     let mut found = Vec::new();
     for core in CORES {
         let below = format!("{core}/src/");
-        let sources: Vec<_> = repo::files().into_iter().filter(|name| name.starts_with(&below)).collect();
+        let sources: Vec<_> =
+            repo::files().into_iter().filter(|name| name.starts_with(&below)).collect();
         let tests = repo::test_modules(&sources);
         assert!(!sources.is_empty(), "{core} has sources");
-        for name in
-            sources.iter().filter(|name| name.ends_with(".rs") && !tests.iter().any(|test| name.starts_with(test)))
-        {
+        for name in sources.iter().filter(|name| {
+            name.ends_with(".rs") && !tests.iter().any(|test| name.starts_with(test))
+        }) {
             let code = repo::without_tests(&repo::text(name).expect("sources are text"));
             found.extend(worldly_uses(&code).into_iter().map(|what| format!("{name}: {what}")));
         }
@@ -130,17 +149,32 @@ fn cores_decide_and_never_act() {
 
 /// What a piece of code uses of the world.
 fn worldly_uses(code: &str) -> Vec<String> {
-    let code: String =
-        code.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n");
-    let mut found: Vec<_> =
-        CLOCKS.iter().filter(|clock| code.contains(**clock)).map(|clock| (*clock).to_owned()).collect();
+    let code: String = code
+        .lines()
+        .map(|line| line.split("//").next().unwrap_or_default())
+        .collect::<Vec<_>>()
+        .join("\n");
+    let mut found: Vec<_> = CLOCKS
+        .iter()
+        .filter(|clock| code.contains(**clock))
+        .map(|clock| (*clock).to_owned())
+        .collect();
     for (at, _) in code.match_indices("std::") {
         let rest = &code[at + "std::".len()..];
-        let word = |text: &str| text.chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect::<String>();
+        let word = |text: &str| {
+            text.chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect::<String>()
+        };
         // `use std::{a, b::{c, d}}` names its parts at the first level of the braces.
-        let names = if let Some(group) = rest.strip_prefix('{') { first_level(group) } else { vec![word(rest)] };
+        let names = if let Some(group) = rest.strip_prefix('{') {
+            first_level(group)
+        } else {
+            vec![word(rest)]
+        };
         found.extend(
-            names.into_iter().filter(|name| WORLDLY.contains(&name.as_str())).map(|name| format!("std::{name}")),
+            names
+                .into_iter()
+                .filter(|name| WORLDLY.contains(&name.as_str()))
+                .map(|name| format!("std::{name}")),
         );
     }
     found
@@ -173,7 +207,10 @@ fn the_top_level_is_the_one_of_the_design() {
     let designed: BTreeSet<_> = TOP.iter().map(|name| (*name).to_owned()).collect();
     let extra: Vec<_> = visible.difference(&designed).collect();
     let missing: Vec<_> = designed.difference(&visible).collect();
-    assert!(extra.is_empty() && missing.is_empty(), "not of the design: {extra:?}; not there: {missing:?}");
+    assert!(
+        extra.is_empty() && missing.is_empty(),
+        "not of the design: {extra:?}; not there: {missing:?}"
+    );
 }
 
 #[test]
@@ -218,7 +255,9 @@ fn doc_comments_have_no_examples_to_run() {
     let mut found = Vec::new();
     for name in repo::files().iter().filter(|name| name.ends_with(".rs") && !is_generated(name)) {
         let text = repo::text(name).expect("sources are text");
-        let comments = text.lines().filter_map(|line| line.trim().strip_prefix("///").or(line.strip_prefix("//!")));
+        let comments = text
+            .lines()
+            .filter_map(|line| line.trim().strip_prefix("///").or(line.strip_prefix("//!")));
         let fences = comments.filter_map(|comment| comment.trim().strip_prefix("```"));
 
         let mut languages = fences.step_by(2);
@@ -238,7 +277,9 @@ fn sources_fit_a_screen() {
     let mut found = Vec::new();
     for name in repo::files().iter().filter(|name| name.ends_with(".rs") && !is_generated(name)) {
         let text = repo::text(name).expect("sources are text");
-        for (at, line) in text.lines().enumerate().filter(|(_, line)| line.chars().count() > COLUMNS_MAX) {
+        for (at, line) in
+            text.lines().enumerate().filter(|(_, line)| line.chars().count() > COLUMNS_MAX)
+        {
             found.push(format!("{name}:{}: {} columns", at + 1, line.chars().count()));
         }
         found.extend(long_functions(&text).into_iter().map(|what| format!("{name}:{what}")));
@@ -254,15 +295,19 @@ fn long_functions(text: &str) -> Vec<String> {
         let code = line.trim_start();
         let words: Vec<_> = code.split_whitespace().take(6).collect();
         let modifiers = ["pub", "pub(crate)", "pub(super)", "const", "async", "unsafe", "fn"];
-        let is_function = words.iter().take_while(|word| modifiers.contains(word)).any(|word| *word == "fn");
+        let is_function =
+            words.iter().take_while(|word| modifiers.contains(word)).any(|word| *word == "fn");
         if !is_function {
             continue;
         }
         let end = format!("{}}}", &line[..line.len() - code.len()]);
-        let length = lines[at..].iter().position(|line| *line == end).map_or(1, |length| length + 1);
+        let length =
+            lines[at..].iter().position(|line| *line == end).map_or(1, |length| length + 1);
         // A declaration, or a function on one line, has no end of its own before another one's.
-        let has_body =
-            lines[at..].iter().find(|line| line.ends_with([';', '{', '}'])).is_some_and(|line| line.ends_with('{'));
+        let has_body = lines[at..]
+            .iter()
+            .find(|line| line.ends_with([';', '{', '}']))
+            .is_some_and(|line| line.ends_with('{'));
         if length > FUNCTION_LINES_MAX && has_body {
             found.push(format!("{}: {length} lines: {code}", at + 1));
         }
@@ -277,11 +322,16 @@ fn checks_detect_violations() {
         worldly_uses("use std::{\n    fmt,\n    net::IpAddr,\n};\nlet x = std::fs::read();"),
         ["std::net", "std::fs"]
     );
-    assert_eq!(worldly_uses("use std::{fmt::{self, net}, sync::Arc}; // std::fs"), Vec::<String>::new());
+    assert_eq!(
+        worldly_uses("use std::{fmt::{self, net}, sync::Arc}; // std::fs"),
+        Vec::<String>::new()
+    );
     assert_eq!(worldly_uses("let now = Instant::now();"), ["Instant::now"]);
-    let code =
-        "fn a() {}\n#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nfn b() {}\n#[cfg(test)]\nmod test;\nfn c() {}";
+    let code = "fn a() {}\n#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nfn b() {}\n#[cfg(test)]\nmod test;\nfn c() {}";
     assert_eq!(repo::without_tests(code), "fn a() {}\nfn b() {}\nfn c() {}");
-    let long = format!("impl X {{\n    pub fn f() {{\n{}    }}\n}}\n", "        g();\n".repeat(FUNCTION_LINES_MAX));
+    let long = format!(
+        "impl X {{\n    pub fn f() {{\n{}    }}\n}}\n",
+        "        g();\n".repeat(FUNCTION_LINES_MAX)
+    );
     assert_eq!(long_functions(&long).len(), 1);
 }

@@ -67,14 +67,25 @@ fn body(answer: &Answer) -> String {
 #[track_caller]
 fn assert_answers(answer: &Answer, status: u16, says: &str) {
     let text = body(answer);
-    assert!(answer.status == status && text.contains(says), "not {status} with `{says}`: {} {text}", answer.status);
+    assert!(
+        answer.status == status && text.contains(says),
+        "not {status} with `{says}`: {} {text}",
+        answer.status
+    );
 }
 
 fn rpcs() -> Vec<String> {
-    let set = prost_types::FileDescriptorSet::decode(vs_wire::FILE_DESCRIPTOR_SET).expect("the descriptors decode");
-    let services = set.file.iter().flat_map(|file| file.service.iter().map(move |service| (file.package(), service)));
+    let set = prost_types::FileDescriptorSet::decode(vs_wire::FILE_DESCRIPTOR_SET)
+        .expect("the descriptors decode");
+    let services = set
+        .file
+        .iter()
+        .flat_map(|file| file.service.iter().map(move |service| (file.package(), service)));
     let methods = services.flat_map(|(package, service)| {
-        service.method.iter().map(move |method| format!("/{package}.{}/{}", service.name(), method.name()))
+        service
+            .method
+            .iter()
+            .map(move |method| format!("/{package}.{}/{}", service.name(), method.name()))
     });
     methods.collect()
 }
@@ -83,35 +94,51 @@ fn rpcs() -> Vec<String> {
 fn all_routes() -> Vec<String> {
     let file = repo::text("proto/openapi.json").expect("the file is text");
     let file: Value = serde_json::from_str(&file).expect("it is JSON");
-    let described = file["paths"].as_object().expect("paths are an object").iter().flat_map(|(path, methods)| {
-        program::keys(methods).into_iter().map(move |method| format!("{} {path}", method.to_uppercase()))
-    });
-    let mut routes: Vec<_> = described.chain(rpcs()).chain(UNDESCRIBED.map(str::to_owned)).collect();
+    let described = file["paths"].as_object().expect("paths are an object").iter().flat_map(
+        |(path, methods)| {
+            program::keys(methods)
+                .into_iter()
+                .map(move |method| format!("{} {path}", method.to_uppercase()))
+        },
+    );
+    let mut routes: Vec<_> =
+        described.chain(rpcs()).chain(UNDESCRIBED.map(str::to_owned)).collect();
     // it ends the sessions that the others need
     routes.sort_by_key(|route| route == "POST /logout");
     routes
 }
 
 fn line_of(route: &str) -> Option<(&'static str, Need)> {
-    route.split_once(' ').map_or_else(|| find_route(None, route), |(method, path)| find_route(Some(method), path))
+    route
+        .split_once(' ')
+        .map_or_else(|| find_route(None, route), |(method, path)| find_route(Some(method), path))
 }
 
 /// Calls an RPC of any kind with one empty message, and waits for the head of the answer.
 fn call(tunnel: &Tunnel, addr: &str, rpc: &str, token: Option<&str>) -> Result<(), Status> {
     tunnel.block_on(async {
-        let endpoint = Endpoint::from_shared(format!("http://{addr}")).expect("it is a URL").timeout(TIMEOUT);
-        let mut client = tonic::client::Grpc::new(endpoint.connect().await.expect("the port is open"));
+        let endpoint =
+            Endpoint::from_shared(format!("http://{addr}")).expect("it is a URL").timeout(TIMEOUT);
+        let mut client =
+            tonic::client::Grpc::new(endpoint.connect().await.expect("the port is open"));
         let mut request = tonic::Request::new(tokio_stream::once(()));
         if let Some(token) = token {
-            request.metadata_mut().insert("authorization", format!("Bearer {token}").parse().expect("it is ASCII"));
+            request
+                .metadata_mut()
+                .insert("authorization", format!("Bearer {token}").parse().expect("it is ASCII"));
         }
         client.ready().await.expect("the connection is open");
-        client.streaming(request, rpc.parse().expect("it is a path"), ProstCodec::<(), ()>::default()).await.map(drop)
+        client
+            .streaming(request, rpc.parse().expect("it is a path"), ProstCodec::<(), ()>::default())
+            .await
+            .map(drop)
     })
 }
 
 fn try_rpc(library: &Library, rpc: &str, token: Option<&str>) -> Verdict {
-    let Err(status) = call(&library.tunnel, library.tunnel.addr(), rpc, token) else { return Verdict::Served };
+    let Err(status) = call(&library.tunnel, library.tunnel.addr(), rpc, token) else {
+        return Verdict::Served;
+    };
     match status.message() {
         "this library needs a log-in" => Verdict::NeedsLogin,
         "not allowed" => Verdict::Denied,
@@ -137,7 +164,11 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
     let path = path.split('/').map(fill).collect::<Vec<_>>().join("/");
     // the events have no end
     let method = if path == "/events" { "HEAD" } else { method };
-    let form = if route == "POST /login" { format!("name=viewer&password={PASSWORD}") } else { String::new() };
+    let form = if route == "POST /login" {
+        format!("name=viewer&password={PASSWORD}")
+    } else {
+        String::new()
+    };
     let bearer = token.map(|token| format!("Bearer {token}"));
     let headers = Vec::from_iter(bearer.as_deref().map(|bearer| ("authorization", bearer)));
     let answer = library.ask(method, &path, &headers, &form);
@@ -145,7 +176,9 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
         401 => Verdict::NeedsLogin,
         403 => Verdict::Denied,
         404 | 405
-            if ["no such route", "no such page", "no such method"].iter().any(|text| body(&answer).contains(text)) =>
+            if ["no such route", "no such page", "no such method"]
+                .iter()
+                .any(|text| body(&answer).contains(text)) =>
         {
             Verdict::NoRoute
         }
@@ -173,14 +206,21 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
         "admin" => Some(token_of(library.admin())),
         _ => Some(token_of(&library.add_user(name, name))),
     });
-    let (mut unused, mut wrong) = (ROUTES.iter().flat_map(|(_, lines)| *lines).collect::<BTreeSet<_>>(), Vec::new());
+    let (mut unused, mut wrong) =
+        (ROUTES.iter().flat_map(|(_, lines)| *lines).collect::<BTreeSet<_>>(), Vec::new());
     let mut served = Vec::new();
     for route in all_routes() {
         let line = line_of(&route);
         let is_internal = NOT_FOR_CLIENTS.iter().any(|service| route.starts_with(service));
-        assert_eq!(line.is_none(), is_internal, "{route} needs a line in vsd/core/src/access/routes.rs");
+        assert_eq!(
+            line.is_none(),
+            is_internal,
+            "{route} needs a line in vsd/core/src/access/routes.rs"
+        );
         unused.remove(&line.map_or("", |(line, _)| line));
-        let lowest = CALLERS.iter().position(|name| Some(*name) == line.and_then(|(_, need)| lowest_caller(need)));
+        let lowest = CALLERS
+            .iter()
+            .position(|name| Some(*name) == line.and_then(|(_, need)| lowest_caller(need)));
         for (rank, (name, token)) in CALLERS.iter().zip(&tokens).enumerate() {
             let expected = match token {
                 _ if lowest.is_some_and(|lowest| rank >= lowest) => Verdict::Served,
@@ -189,7 +229,10 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
                 Some(_) => Verdict::Denied,
             };
             let verdict = try_route(&library, &route, token.as_deref());
-            wrong.extend((verdict != expected).then(|| format!("{route} as {name}: {verdict:?}, not {expected:?}")));
+            wrong.extend(
+                (verdict != expected)
+                    .then(|| format!("{route} as {name}: {verdict:?}, not {expected:?}")),
+            );
             served.extend((verdict == Verdict::Served).then(|| (*name, route.clone())));
         }
     }
@@ -200,12 +243,24 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
 
 /// What must hold whatever the table says. `served` has callers and routes, lower callers first.
 fn assert_promises(served: &[(&str, String)]) {
-    let of = |caller| served.iter().filter(move |(name, _)| *name == caller).map(|(_, route)| route.as_str());
+    let of = |caller| {
+        served.iter().filter(move |(name, _)| *name == caller).map(|(_, route)| route.as_str())
+    };
     let probes = ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
-    let login = ["GET /login", "POST /login", "POST /logout", "GET /assets/{version}/{file}", "/vs.v1.Access/Login"];
+    let login = [
+        "GET /login",
+        "POST /login",
+        "POST /logout",
+        "GET /assets/{version}/{file}",
+        "/vs.v1.Access/Login",
+    ];
     assert_eq!(of("nobody").collect::<BTreeSet<_>>(), probes.into_iter().chain(login).collect());
-    let changes = of("viewer").filter(|route| !["/", "GET ", "HEAD "].iter().any(|start| route.starts_with(start)));
-    assert_eq!(changes.collect::<BTreeSet<_>>(), ["POST /login", "POST /logout", "POST /videos/{id}/views"].into());
+    let changes = of("viewer")
+        .filter(|route| !["/", "GET ", "HEAD "].iter().any(|start| route.starts_with(start)));
+    assert_eq!(
+        changes.collect::<BTreeSet<_>>(),
+        ["POST /login", "POST /logout", "POST /videos/{id}/views"].into()
+    );
     for (route, lowest) in [
         ("/vs.v1.Meta/ListVideos", Some("viewer")),
         ("GET /videos/{id}/stream", Some("viewer")),
@@ -220,7 +275,11 @@ fn assert_promises(served: &[(&str, String)]) {
         ("/vs.v1.Operations/SaveSnapshot", Some("admin")),
         ("PUT /chunk/{asset}/{hash}", None),
     ] {
-        assert_eq!(served.iter().find(|(_, other)| other == route).map(|(name, _)| *name), lowest, "{route}");
+        assert_eq!(
+            served.iter().find(|(_, other)| other == route).map(|(name, _)| *name),
+            lowest,
+            "{route}"
+        );
     }
 }
 
@@ -229,18 +288,31 @@ fn a_token_opens_neither_plain_connections_nor_the_calls_between_nodes() {
     let library = Library::start(&[]);
     let (addr, token) = (library.node.addr(), token_of(library.admin()));
     let bearer = format!("Bearer {token}");
-    let plain = |path, header| http::ask(addr, "GET", path, &[header], b"").expect("the node answers");
+    let plain =
+        |path, header| http::ask(addr, "GET", path, &[header], b"").expect("the node answers");
     assert_answers(&plain("/videos", ("authorization", &bearer)), 401, "needs TLS");
     assert_answers(&plain("/readyz", ("accept", "*/*")), 200, "ok");
-    assert_eq!(plain("/?q=a", ("accept", "text/html")).header("location"), Some(&*format!("https://{addr}/?q=a")));
-    library.admin().other_user("stranger").vsctl(&["ls"]).fails(4, "VS-E0402").says(&["needs TLS", "vsctl login"]);
+    assert_eq!(
+        plain("/?q=a", ("accept", "text/html")).header("location"),
+        Some(&*format!("https://{addr}/?q=a"))
+    );
+    library
+        .admin()
+        .other_user("stranger")
+        .vsctl(&["ls"])
+        .fails(4, "VS-E0402")
+        .says(&["needs TLS", "vsctl login"]);
 
     let as_node = Tunnel::to(addr, &token, b"VSPEER2\n");
     for rpc in rpcs() {
         let tries = [Some(addr), rpc.starts_with("/vs.v1.Peer/").then(|| as_node.addr())];
         for addr in tries.into_iter().flatten() {
             let status = call(&as_node, addr, &rpc, Some(&token)).expect_err(&rpc);
-            assert_eq!(vs_wire::failure_from_status(&status).code, ErrorCode::Unauthenticated, "{rpc}: {status}");
+            assert_eq!(
+                vs_wire::failure_from_status(&status).code,
+                ErrorCode::Unauthenticated,
+                "{rpc}: {status}"
+            );
         }
     }
 }
@@ -253,32 +325,47 @@ fn titles(tools: &Tools) -> Vec<String> {
 #[test]
 fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     let library = Library::start(&[]);
-    let [ana, ben, eva, otto] = [("ana", "uploader"), ("ben", "uploader"), ("eva", "viewer"), ("otto", "operator")]
-        .map(|(name, role)| library.add_user(name, role));
+    let [ana, ben, eva, otto] =
+        [("ana", "uploader"), ("ben", "uploader"), ("eva", "viewer"), ("otto", "operator")]
+            .map(|(name, role)| library.add_user(name, role));
     let file = numbered(Clip::Short, 1, &library.node.work_dir());
-    eva.try_upload(&file, &[]).fails(4, "VS-E0401").says(&["needs the role uploader", "vsctl user set eva"]);
+    eva.try_upload(&file, &[])
+        .fails(4, "VS-E0401")
+        .says(&["needs the role uploader", "vsctl user set eva"]);
     let video = Video::store(&ana, &file, &["--title", "Holiday"]);
     let id = video.id.as_str();
     video.assert_reads(&eva);
-    for change in [&["rename", id, "Mine"][..], &["rm", id], &["share", id], &["video", "viewers", id, "ben"]] {
+    for change in
+        [&["rename", id, "Mine"][..], &["rm", id], &["share", id], &["video", "viewers", id, "ben"]]
+    {
         ben.vsctl(change).fails(4, "VS-E0401");
     }
     assert_eq!(library.ask_with(&token_of(&ben), "DELETE", &format!("/videos/{id}")).status, 403);
     let _ = otto.vsctl(&["rename", id, "Summer"]).ok();
 
     let chunk = list_chunks(&library.node).pop().expect("the video has chunks");
-    let chunk = format!("/chunk/{}/{}", chunk["asset"], chunk["hash"].as_str().expect("a hash is text"));
-    let mut paths =
-        ["", "/stream", "/master.m3u8", "/manifest", "/thumbnail"].map(|file| format!("/videos/{id}{file}")).to_vec();
+    let chunk =
+        format!("/chunk/{}/{}", chunk["asset"], chunk["hash"].as_str().expect("a hash is text"));
+    let mut paths = ["", "/stream", "/master.m3u8", "/manifest", "/thumbnail"]
+        .map(|file| format!("/videos/{id}{file}"))
+        .to_vec();
     paths.extend([format!("/watch/{id}"), chunk]);
     let _ = ana.vsctl(&["video", "viewers", id, "eva"]).ok();
     for (tools, sees) in [(&ana, true), (&ben, false), (&eva, true), (&otto, true)] {
         assert_eq!(titles(tools), Vec::from_iter(sees.then_some("Summer")));
         for path in &paths {
-            assert_eq!(library.ask_with(&token_of(tools), "GET", path).status, if sees { 200 } else { 404 }, "{path}");
+            assert_eq!(
+                library.ask_with(&token_of(tools), "GET", path).status,
+                if sees { 200 } else { 404 },
+                "{path}"
+            );
         }
         for list in ["/", "/videos", "/search?q=summer"] {
-            assert_eq!(body(&library.ask_with(&token_of(tools), "GET", list)).contains(id), sees, "{list}");
+            assert_eq!(
+                body(&library.ask_with(&token_of(tools), "GET", list)).contains(id),
+                sees,
+                "{list}"
+            );
         }
     }
     ben.vsctl(&["show", "Summer"]).fails(5, "VS-E0501");
@@ -286,7 +373,11 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     assert_ne!(own, id, "the same bytes do not give the video away");
     assert_eq!(ben.show("Summer")["id"], own, "nor does its title");
     let _ = ana.vsctl(&["video", "viewers", id, "--everyone"]).ok();
-    assert_ne!(otto.upload(&file, &["--private"]).id, id, "an operator's private upload hides no other video");
+    assert_ne!(
+        otto.upload(&file, &["--private"]).id,
+        id,
+        "an operator's private upload hides no other video"
+    );
     let _ = ana.vsctl(&["video", "viewers", id, "eva"]).ok();
     assert_eq!(titles(&eva), ["Summer"]);
 
@@ -295,9 +386,15 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     ana.vsctl(&["rm", id]).fails(4, "VS-E0401");
     let _ = library.admin().vsctl(&["user", "rm", "ana", "--yes"]).ok();
     ana.vsctl(&["ls"]).fails(4, "VS-E0402");
-    assert_eq!(titles(&library.add_user("ana", "uploader")), [""; 0], "the same name is another account");
+    assert_eq!(
+        titles(&library.add_user("ana", "uploader")),
+        [""; 0],
+        "the same name is another account"
+    );
     video.assert_downloads(&eva, &[]);
-    for last_admin in [&["user", "rm", "admin", "--yes"][..], &["user", "set", "admin", "--role", "viewer"]] {
+    for last_admin in
+        [&["user", "rm", "admin", "--yes"][..], &["user", "set", "admin", "--role", "viewer"]]
+    {
         library.admin().vsctl(last_admin).fails(6, "VS-E0601");
     }
 }
@@ -307,13 +404,20 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     let (library, other) = (Library::start(&[]), Library::start(&[]));
     let (admin, program) = (library.admin(), library.admin().other_user("program"));
     let create = |flags: &[&str]| Issued::by(admin, &[&["token", "create"], flags].concat());
-    let (reader, scraper, brief) =
-        (create(&["--scope", "read"]), create(&["--scope", "metrics"]), create(&["--expires", "1s"]));
-    let statuses =
-        |token: &Issued| ["/videos", "/metrics"].map(|path| library.ask_with(&token.secret, "GET", path).status);
+    let (reader, scraper, brief) = (
+        create(&["--scope", "read"]),
+        create(&["--scope", "metrics"]),
+        create(&["--expires", "1s"]),
+    );
+    let statuses = |token: &Issued| {
+        ["/videos", "/metrics"].map(|path| library.ask_with(&token.secret, "GET", path).status)
+    };
     assert_eq!((statuses(&reader), statuses(&scraper)), ([200, 403], [403, 200]));
     let _ = log_in(&program, &reader.secret).ok();
-    assert_eq!(fs::metadata(program.context_file()).expect("it exists").permissions().mode() & 0o777, 0o600);
+    assert_eq!(
+        fs::metadata(program.context_file()).expect("it exists").permissions().mode() & 0o777,
+        0o600
+    );
     program.vsctl(&["user", "ls"]).fails(4, "VS-E0401").says(&["lacks the scope admin"]);
     for more in [&["token", "create"][..], &["node", "token"]] {
         program.vsctl(more).fails(4, "VS-E0401");
@@ -328,7 +432,8 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     let _ = admin.vsctl(&["token", "revoke", &reader.id]).ok();
     program.vsctl(&["ls"]).fails(4, "VS-E0402").says(&["was revoked", "vsctl login"]);
     wait_for("the token to expire", || (statuses(&brief) == [401; 2]).then_some(()));
-    let wrong = Token { secret: Secret([7; 32]), ..reader.secret.parse().expect("it is a token") }.reveal();
+    let wrong =
+        Token { secret: Secret([7; 32]), ..reader.secret.parse().expect("it is a token") }.reveal();
     let (stranger, foreign) = (admin.other_user("stranger"), token_of(other.admin()));
     for (token, why, way_out) in [
         (&*wrong, "is not known", "vsctl login"),
@@ -340,9 +445,15 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
         log_in(&stranger, token).fails(4, "VS-E0402").says(&[why, way_out]);
         assert_answers(&library.ask_with(token, "GET", "/videos"), 401, why);
     }
-    log_in(&stranger, &foreign).fails(4, "VS-E0403").says(&["not of the expected cluster", "no secret was sent"]);
+    log_in(&stranger, &foreign)
+        .fails(4, "VS-E0403")
+        .says(&["not of the expected cluster", "no secret was sent"]);
     assert_answers(&library.ask_with(&foreign, "GET", "/videos"), 401, "another library");
-    assert_answers(&library.ask_with(&Issued::by(admin, &["node", "token"]).secret, "GET", "/videos"), 403, "--join");
+    assert_answers(
+        &library.ask_with(&Issued::by(admin, &["node", "token"]).secret, "GET", "/videos"),
+        403,
+        "--join",
+    );
     assert!(!stranger.context_file().exists(), "a refused token is not kept");
 }
 
@@ -352,12 +463,18 @@ fn a_new_password_and_a_log_out_end_sessions() {
     let (laptop, phone) = (library.add_user("eva", "viewer"), library.admin().other_user("phone"));
     let unasked = typing(&phone, &["login", "--user", "eva", "--password-stdin"], PASSWORD);
     unasked.fails(12, "VS-E1201").says(&["trust the authority"]);
-    let [unknown, mistyped] = ["adam", "eva"].map(|name| log_in_as(&phone, name, "not the password"));
-    assert_eq!(unknown.fails(4, "VS-E0402").err, mistyped.err, "nobody learns which names there are");
+    let [unknown, mistyped] =
+        ["adam", "eva"].map(|name| log_in_as(&phone, name, "not the password"));
+    assert_eq!(
+        unknown.fails(4, "VS-E0402").err,
+        mistyped.err,
+        "nobody learns which names there are"
+    );
     let _ = log_in_as(&phone, "eva", PASSWORD).ok();
 
-    let change =
-        |old: &str, new: &str| typing(&laptop, &["user", "passwd", "--password-stdin"], &format!("{old}\n{new}"));
+    let change = |old: &str, new: &str| {
+        typing(&laptop, &["user", "passwd", "--password-stdin"], &format!("{old}\n{new}"))
+    };
     change("not the password", "a new password").fails(4, "VS-E0402");
     change(PASSWORD, "short").fails(2, "VS-E0201");
     let _ = change(PASSWORD, "a new password").ok();
@@ -378,30 +495,60 @@ fn a_link_gives_one_video_until_it_ends() {
     let web = format!("127.0.0.1:{}", free_port());
     let library = Library::start(&[&format!("gateway.http_listen={web}")]);
     let ana = library.add_user("ana", "uploader");
-    let [shared, other] =
-        [1, 2].map(|number| Video::store(&ana, &numbered(Clip::Short, number, &library.node.work_dir()), &[]));
+    let [shared, other] = [1, 2].map(|number| {
+        Video::store(&ana, &numbered(Clip::Short, number, &library.node.work_dir()), &[])
+    });
     let share = |flags: &[&str]| Issued::by(&ana, &[&["share", &shared.id], flags].concat());
-    let (link, with_file, brief) = (share(&[]), share(&["--download"]), share(&["--expires", "1s"]));
-    let get = |link: &Issued, file: &str| http::get(&web, &format!("{}{file}", link.path())).expect("the node answers");
+    let (link, with_file, brief) =
+        (share(&[]), share(&["--download"]), share(&["--expires", "1s"]));
+    let get = |link: &Issued, file: &str| {
+        http::get(&web, &format!("{}{file}", link.path())).expect("the node answers")
+    };
     assert!(link.secret.starts_with(&format!("http://{web}/s/")), "{link:?}");
     assert_answers(&get(&link, ""), 200, "<video");
     assert_eq!(library.ask("GET", link.path(), &[], "").status, 200, "also with TLS");
-    let probe = ["-v", "error", "-count_frames", "-select_streams", "v", "-show_entries", "stream=nb_read_frames"];
-    program::run(program::bare("ffprobe").args(probe).arg(format!("{}/master.m3u8", link.secret))).ok().says(&["=48"]);
+    let probe = [
+        "-v",
+        "error",
+        "-count_frames",
+        "-select_streams",
+        "v",
+        "-show_entries",
+        "stream=nb_read_frames",
+    ];
+    program::run(program::bare("ffprobe").args(probe).arg(format!("{}/master.m3u8", link.secret)))
+        .ok()
+        .says(&["=48"]);
     assert_eq!(sha256_of(&get(&with_file, "/stream").body), sha256(&shared.path));
-    let sideways =
-        [format!("/../{}/stream", other.id), format!("/..%2f{}%2fstream", other.id), "/tracks/original/0/0".to_owned()];
-    for file in ["/stream", "/manifest", "/views"].into_iter().chain(sideways.iter().map(String::as_str)) {
+    let sideways = [
+        format!("/../{}/stream", other.id),
+        format!("/..%2f{}%2fstream", other.id),
+        "/tracks/original/0/0".to_owned(),
+    ];
+    for file in
+        ["/stream", "/manifest", "/views"].into_iter().chain(sideways.iter().map(String::as_str))
+    {
         assert!(matches!(get(&link, file).status, 400 | 403 | 404), "{file}");
     }
     for method in ["POST", "PATCH", "DELETE"] {
-        assert_eq!(library.ask(method, with_file.path(), &[FORM], "title=Mine").status, 403, "{method}");
+        assert_eq!(
+            library.ask(method, with_file.path(), &[FORM], "title=Mine").status,
+            403,
+            "{method}"
+        );
     }
     let secret = &link.path()["/s/".len()..];
-    let as_token =
-        Token { secret: Secret::parse(secret).expect("it is whole"), ..token_of(&ana).parse().expect("it is a token") };
+    let as_token = Token {
+        secret: Secret::parse(secret).expect("it is whole"),
+        ..token_of(&ana).parse().expect("it is a token")
+    };
     assert_eq!(library.ask_with(&as_token.reveal(), "GET", "/videos").status, 401);
-    assert_eq!(library.ask("GET", "/videos", &[("cookie", &format!("__Host-vs_session={secret}"))], "").status, 401);
+    assert_eq!(
+        library
+            .ask("GET", "/videos", &[("cookie", &format!("__Host-vs_session={secret}"))], "")
+            .status,
+        401
+    );
     assert_answers(&library.ask("GET", &link.path()[..30], &[], ""), 401, "cut off");
 
     wait_for("the link to expire", || body(&get(&brief, "")).contains("has expired").then_some(()));
@@ -419,35 +566,53 @@ fn a_link_gives_one_video_until_it_ends() {
 /// The `name=value` of the cookie that an answer sets.
 #[track_caller]
 fn cookie_of(answer: &Answer) -> &str {
-    answer.header("set-cookie").and_then(|cookie| cookie.split(';').next()).expect("a cookie is set")
+    answer
+        .header("set-cookie")
+        .and_then(|cookie| cookie.split(';').next())
+        .expect("a cookie is set")
 }
 
 #[test]
 fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
     let web = format!("127.0.0.1:{}", free_port());
-    let library =
-        Library::start(&[&format!("gateway.http_listen={web}"), "gateway.cors_origins=https://friend.example"]);
+    let library = Library::start(&[
+        &format!("gateway.http_listen={web}"),
+        "gateway.cors_origins=https://friend.example",
+    ]);
     let token = token_of(&library.add_user("eva", "viewer"));
     let (page, form) = (("accept", "text/html"), format!("name=eva&password={PASSWORD}"));
-    assert_eq!(library.ask("GET", "/?q=a", &[page], "").header("location"), Some("/login?next=%2F%3Fq%3Da"));
+    assert_eq!(
+        library.ask("GET", "/?q=a", &[page], "").header("location"),
+        Some("/login?next=%2F%3Fq%3Da")
+    );
     let refused = library.ask("POST", "/login", &[FORM], "name=eva&password=mistyped");
     assert_eq!((refused.status, refused.header("set-cookie")), (401, None));
-    let log_in = |next: &str| library.ask("POST", "/login", &[FORM], &format!("{form}&next={next}"));
+    let log_in =
+        |next: &str| library.ask("POST", "/login", &[FORM], &format!("{form}&next={next}"));
     for elsewhere in ["//other.example", "/%5Cother.example", "https://other.example"] {
         assert_eq!(log_in(elsewhere).header("location"), Some("/"), "{elsewhere}");
     }
     let session = log_in("%2F%3Fq%3Da");
     assert_eq!(session.header("location"), Some("/?q=a"));
     let attributes = session.header("set-cookie").expect("a cookie is set");
-    assert!(["; HttpOnly", "; Secure", "; SameSite="].iter().all(|part| attributes.contains(part)), "{attributes}");
+    assert!(
+        ["; HttpOnly", "; Secure", "; SameSite="].iter().all(|part| attributes.contains(part)),
+        "{attributes}"
+    );
     let cookie = ("cookie", cookie_of(&session));
-    let pages =
-        [library.ask("GET", "/", &[page, cookie], ""), library.ask("GET", "/status", &[page, cookie], ""), refused];
+    let pages = [
+        library.ask("GET", "/", &[page, cookie], ""),
+        library.ask("GET", "/status", &[page, cookie], ""),
+        refused,
+    ];
     assert_answers(&pages[0], 200, "Log out eva");
     assert_answers(&pages[1], 403, "needs the role operator");
     assert!(pages[0].header("cache-control").is_some_and(|caching| caching.contains("private")));
     for page in pages {
-        assert!(page.header("content-security-policy").is_some_and(|policy| policy.contains("frame-ancestors 'none'")));
+        assert!(
+            page.header("content-security-policy")
+                .is_some_and(|policy| policy.contains("frame-ancestors 'none'"))
+        );
         assert_eq!(
             (page.header("x-content-type-options"), page.header("referrer-policy")),
             (Some("nosniff"), Some("strict-origin"))
@@ -455,13 +620,23 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
     }
 
     for (path, body) in [("/logout", ""), ("/login", &form)] {
-        assert_eq!(library.ask("POST", path, &[FORM, cookie, ("origin", "https://other.example")], body).status, 403);
+        assert_eq!(
+            library
+                .ask("POST", path, &[FORM, cookie, ("origin", "https://other.example")], body)
+                .status,
+            403
+        );
     }
     let friend = ("origin", "https://friend.example");
-    let preflight = library.ask("OPTIONS", "/videos", &[friend, ("access-control-request-method", "GET")], "");
-    let read = library.ask("GET", "/videos", &[friend, ("authorization", &format!("Bearer {token}"))], "");
+    let preflight =
+        library.ask("OPTIONS", "/videos", &[friend, ("access-control-request-method", "GET")], "");
+    let read =
+        library.ask("GET", "/videos", &[friend, ("authorization", &format!("Bearer {token}"))], "");
     for (answer, status) in [(preflight, 204), (read, 200)] {
-        assert_eq!((answer.status, answer.header("access-control-allow-origin")), (status, Some(friend.1)));
+        assert_eq!(
+            (answer.status, answer.header("access-control-allow-origin")),
+            (status, Some(friend.1))
+        );
         assert_eq!(answer.header("access-control-allow-credentials"), None);
     }
 
@@ -488,21 +663,46 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
     let eva = library.add_user("eva", "viewer");
     let attempt = |library: &Library, from: &str, password: &str| {
         library
-            .ask("POST", "/login", &[FORM, ("x-forwarded-for", from)], &format!("name=eva&password={password}"))
+            .ask(
+                "POST",
+                "/login",
+                &[FORM, ("x-forwarded-for", from)],
+                &format!("name=eva&password={password}"),
+            )
             .status
     };
-    assert_eq!([attempt(&library, "192.0.2.1", "guess"), attempt(&library, "192.0.2.2", PASSWORD)], [401, 429]);
-    log_in_as(&eva, "eva", PASSWORD).fails(7, "VS-E0705").says(&["too many wrong passwords", "try again in"]);
+    assert_eq!(
+        [attempt(&library, "192.0.2.1", "guess"), attempt(&library, "192.0.2.2", PASSWORD)],
+        [401, 429]
+    );
+    log_in_as(&eva, "eva", PASSWORD)
+        .fails(7, "VS-E0705")
+        .says(&["too many wrong passwords", "try again in"]);
     let _ = eva.vsctl(&["ls"]).ok();
 
     library.restart_with(&["gateway.proxies=127.0.0.0/8"]);
     assert_eq!(attempt(&library, "192.0.2.1", "guess"), 401);
-    assert_eq!(attempt(&library, "192.0.2.9, 192.0.2.1", "guess"), 429, "the first is the caller's own word");
-    assert_eq!(attempt(&library, "192.0.2.2", PASSWORD), 303, "one stranger does not lock the account");
-    let from_many = (10..30).map(|host| attempt(&library, &format!("192.0.2.{host}"), "guess"));
-    assert!(from_many.into_iter().any(|status| status == 429), "the account has a limit of its own");
     assert_eq!(
-        library.admin().items(&["audit", "ls", "--user", "admin"]).last().map(|entry| &entry["from"]),
+        attempt(&library, "192.0.2.9, 192.0.2.1", "guess"),
+        429,
+        "the first is the caller's own word"
+    );
+    assert_eq!(
+        attempt(&library, "192.0.2.2", PASSWORD),
+        303,
+        "one stranger does not lock the account"
+    );
+    let from_many = (10..30).map(|host| attempt(&library, &format!("192.0.2.{host}"), "guess"));
+    assert!(
+        from_many.into_iter().any(|status| status == 429),
+        "the account has a limit of its own"
+    );
+    assert_eq!(
+        library
+            .admin()
+            .items(&["audit", "ls", "--user", "admin"])
+            .last()
+            .map(|entry| &entry["from"]),
         Some(&"127.0.0.1".into())
     );
     await_entry(
@@ -514,32 +714,49 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
 #[test]
 fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
     let mut library = Library::start(&["limits.token_uploads=1"]);
-    let video = Video::store(library.admin(), &numbered(Clip::Short, 1, &library.node.work_dir()), &[]);
-    let [greedy, modest] = [(); 2].map(|()| Issued::by(library.admin(), &["token", "create"]).secret);
+    let video =
+        Video::store(library.admin(), &numbered(Clip::Short, 1, &library.node.work_dir()), &[]);
+    let [greedy, modest] =
+        [(); 2].map(|()| Issued::by(library.admin(), &["token", "create"]).secret);
     let mut upload = TcpStream::connect(library.tunnel.addr()).expect("the port is open");
     let head = format!(
         "POST /upload HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer {greedy}\r\nexpect: 100-continue\r\n\
          content-type: multipart/form-data; boundary=b\r\ncontent-length: 1000\r\n\r\n"
     );
     let mut answer = [0; 12];
-    upload.write_all(head.as_bytes()).and_then(|()| upload.read_exact(&mut answer)).expect("the node answers");
+    upload
+        .write_all(head.as_bytes())
+        .and_then(|()| upload.read_exact(&mut answer))
+        .expect("the node answers");
     assert_eq!(&answer, b"HTTP/1.1 100");
     assert_answers(&library.ask_with(&greedy, "POST", "/upload"), 429, "limits.token_uploads");
     assert_eq!(library.ask_with(&modest, "POST", "/upload").status, 400);
     drop(upload);
-    wait_for("the upload to be over", || (library.ask_with(&greedy, "POST", "/upload").status == 400).then_some(()));
+    wait_for("the upload to be over", || {
+        (library.ask_with(&greedy, "POST", "/upload").status == 400).then_some(())
+    });
 
     // what a second allows comes at once, so the file takes two more
     let rate = fs::metadata(&video.path).expect("the file exists").len() / 3;
-    library.restart_with(&["limits.token_requests_per_s=1", &format!("limits.token_bandwidth={rate}B/s")]);
-    let until_limited =
-        |ask: &dyn Fn() -> Answer| wait_for("the limit", || Some(ask()).filter(|answer| answer.status == 429));
-    assert_answers(&until_limited(&|| library.ask_with(&greedy, "GET", "/nodes")), 429, "limits.token_requests_per_s");
+    library.restart_with(&[
+        "limits.token_requests_per_s=1",
+        &format!("limits.token_bandwidth={rate}B/s"),
+    ]);
+    let until_limited = |ask: &dyn Fn() -> Answer| {
+        wait_for("the limit", || Some(ask()).filter(|answer| answer.status == 429))
+    };
+    assert_answers(
+        &until_limited(&|| library.ask_with(&greedy, "GET", "/nodes")),
+        429,
+        "limits.token_requests_per_s",
+    );
     let began = Instant::now();
     let file = library.ask_with(&modest, "GET", &format!("/videos/{}/stream", video.id));
     assert_eq!(sha256_of(&file.body), sha256(&video.path));
     assert!(began.elapsed() > Duration::from_millis(1_500), "it took only {:?}", began.elapsed());
-    wait_for("the limit to pass", || (library.ask_with(&greedy, "GET", "/nodes").status == 200).then_some(()));
+    wait_for("the limit to pass", || {
+        (library.ask_with(&greedy, "GET", "/nodes").status == 200).then_some(())
+    });
 
     library.restart_with(&["limits.address_requests_per_s=1", "gateway.proxies=127.0.0.1"]);
     let from = |addr| library.ask("GET", "/login", &[("x-forwarded-for", addr)], "");
@@ -551,10 +768,15 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
 fn a_quota_counts_the_trash_until_it_is_purged() {
     let library = Library::start(&[]);
     let (admin, ana) = (library.admin(), library.add_user("ana", "uploader"));
-    let [first, second] = [1, 2].map(|number| numbered(Clip::Short, number, &library.node.work_dir()));
+    let [first, second] =
+        [1, 2].map(|number| numbered(Clip::Short, number, &library.node.work_dir()));
     let bytes = fs::metadata(&first).expect("the file exists").len();
     let used = || {
-        admin.items(&["user", "ls"]).into_iter().find(|user| user["name"] == "ana").expect("it is listed")["used_bytes"]
+        admin
+            .items(&["user", "ls"])
+            .into_iter()
+            .find(|user| user["name"] == "ana")
+            .expect("it is listed")["used_bytes"]
             .clone()
     };
     let _ = admin.vsctl(&["user", "set", "ana", "--quota", &format!("{}B", bytes * 3 / 2)]).ok();
@@ -563,7 +785,10 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
     let _ = ana.vsctl(&["rm", &id]).ok();
     ana.try_upload(&second, &[]).fails(11, "VS-E1101").says(&["quota", "vsctl user set"]);
     let of_unknown_size = fs::read(&second).expect("the file is readable");
-    let piped = program::run_with(ana.command("vsctl").args(["upload", "-", "--title", "Piped"]), &of_unknown_size);
+    let piped = program::run_with(
+        ana.command("vsctl").args(["upload", "-", "--title", "Piped"]),
+        &of_unknown_size,
+    );
     piped.fails(11, "VS-E1101").says(&["quota"]);
     let _ = ana.vsctl(&["purge", &id, "--yes"]).ok();
     wait_for("the quota to be free", || (used() == 0).then_some(()));
@@ -574,7 +799,9 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
 #[track_caller]
 fn await_entry(admin: &Tools, values: &[(&str, &str)]) -> Value {
     let matches = |entry: &Value| values.iter().all(|(key, value)| entry[key] == *value);
-    wait_for(&format!("an entry with {values:?}"), || admin.items(&["audit", "ls"]).into_iter().find(matches))
+    wait_for(&format!("an entry with {values:?}"), || {
+        admin.items(&["audit", "ls"]).into_iter().find(matches)
+    })
 }
 
 #[test]
@@ -588,32 +815,61 @@ fn the_audit_log_has_changes_and_refusals_for_as_long_as_it_is_set() {
     let _ = ana.vsctl(&["show", &id]).ok();
     ana.vsctl(&["audit", "ls"]).fails(4, "VS-E0401");
     assert_eq!(library.ask("GET", "/videos", &[], "").status, 401);
-    await_entry(&admin, &[("action", "GET /videos"), ("outcome", "VS-E0402"), ("from", "127.0.0.1")]);
-    await_entry(&admin, &[("user", "ana"), ("action", "Access/ListAudit"), ("outcome", "VS-E0401")]);
+    await_entry(
+        &admin,
+        &[("action", "GET /videos"), ("outcome", "VS-E0402"), ("from", "127.0.0.1")],
+    );
+    await_entry(
+        &admin,
+        &[("user", "ana"), ("action", "Access/ListAudit"), ("outcome", "VS-E0401")],
+    );
     assert_eq!(admin.items(&["audit", "ls", "--refused"]).len(), 2);
     library.restart_with(&[]);
 
-    await_entry(&admin, &[("user", "admin"), ("action", "Access/AddAccount"), ("subject", "ana, uploader, password")]);
-    let (entries, session) = (admin.items(&["audit", "ls", "--user", "ana"]), ana.items(&["token", "ls"]).remove(0));
+    await_entry(
+        &admin,
+        &[
+            ("user", "admin"),
+            ("action", "Access/AddAccount"),
+            ("subject", "ana, uploader, password"),
+        ],
+    );
+    let (entries, session) =
+        (admin.items(&["audit", "ls", "--user", "ana"]), ana.items(&["token", "ls"]).remove(0));
     let actions: Vec<_> = entries.iter().rev().map(|entry| &entry["action"]).collect();
     assert_eq!(
         actions,
-        ["Access/Login", "Upload/Begin", "Upload/Finish", "Meta/EditVideo", "DELETE /videos/*", "Access/ListAudit"]
+        [
+            "Access/Login",
+            "Upload/Begin",
+            "Upload/Finish",
+            "Meta/EditVideo",
+            "DELETE /videos/*",
+            "Access/ListAudit"
+        ]
     );
     assert!(
-        entries[..5].iter().all(|entry| entry["token"] == session["id"] && entry["from"] == "127.0.0.1"),
+        entries[..5]
+            .iter()
+            .all(|entry| entry["token"] == session["id"] && entry["from"] == "127.0.0.1"),
         "{entries:?}"
     );
-    assert!(entries[1..3].iter().all(|entry| entry["subject"].to_string().contains(&id)), "{entries:?}");
+    assert!(
+        entries[1..3].iter().all(|entry| entry["subject"].to_string().contains(&id)),
+        "{entries:?}"
+    );
     admin.configure(&[("audit.keep", "1s")]);
-    wait_for("old entries to go", || admin.items(&["audit", "ls", "--user", "ana"]).is_empty().then_some(()));
+    wait_for("old entries to go", || {
+        admin.items(&["audit", "ls", "--user", "ana"]).is_empty().then_some(())
+    });
 }
 
 #[test]
 fn a_library_without_accounts_does_not_answer_through_a_proxy() {
     let mut node = Node::start(&[]);
-    let get =
-        |node: &Node, path, header| http::ask(node.addr(), "GET", path, &[header], b"").expect("the node answers");
+    let get = |node: &Node, path, header| {
+        http::ask(node.addr(), "GET", path, &[header], b"").expect("the node answers")
+    };
     let traces = [
         ("x-forwarded-for", "192.0.2.1"),
         ("forwarded", "for=192.0.2.1"),
@@ -646,11 +902,22 @@ fn spellings(secret: Secret) -> [String; 4] {
 /// The key of a node's authority, and the secrets of these tokens and of these links or cookies.
 fn secrets(node: &Node, tokens: &[String], bare: &[&str]) -> Vec<String> {
     let file = fs::read_to_string(node.data_dir().join("tls.toml")).expect("the node has TLS");
-    let key = file.lines().skip_while(|line| !line.contains("BEGIN PRIVATE KEY")).nth(1).expect("it has the key");
-    let of_tokens = tokens.iter().map(|token| token.parse::<Token>().expect("it is a token").secret);
-    let of_others = bare.iter().map(|text| Secret::parse(&text[text.len() - 43..]).expect("it ends with a secret"));
+    let key = file
+        .lines()
+        .skip_while(|line| !line.contains("BEGIN PRIVATE KEY"))
+        .nth(1)
+        .expect("it has the key");
+    let of_tokens =
+        tokens.iter().map(|token| token.parse::<Token>().expect("it is a token").secret);
+    let of_others = bare
+        .iter()
+        .map(|text| Secret::parse(&text[text.len() - 43..]).expect("it ends with a secret"));
     // the beginning of a token is no secret
-    let texts = tokens.iter().map(|token| &token[70..100]).chain([&key[40..64], PASSWORD, "mistyped-password"]);
+    let texts = tokens.iter().map(|token| &token[70..100]).chain([
+        &key[40..64],
+        PASSWORD,
+        "mistyped-password",
+    ]);
     of_tokens.chain(of_others).flat_map(spellings).chain(texts.map(str::to_owned)).collect()
 }
 
@@ -661,14 +928,18 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
     });
     secure(&cluster);
     let (admin, eva) = (cluster.tools(0).clone(), cluster.tools(0).other_user("eva"));
-    let (join, api) = (Issued::by(&admin, &["node", "token"]), Issued::by(&admin, &["token", "create"]));
+    let (join, api) =
+        (Issued::by(&admin, &["node", "token"]), Issued::by(&admin, &["token", "create"]));
     let token_file = format!("node.token_file={}", join.save(&admin));
     cluster.add_with(|_, node| {
-        ["log.level=trace", "log.format=text", &token_file].into_iter().for_each(|key| node.add_setting(key))
+        ["log.level=trace", "log.format=text", &token_file]
+            .into_iter()
+            .for_each(|key| node.add_setting(key))
     });
     let mut outputs = vec![
         typing(&admin, &["user", "add", "eva", "--password-stdin", "-vvv"], PASSWORD).ok(),
-        typing(&eva, &["login", "--user", "eva", "--password-stdin", "--yes", "-vvv"], PASSWORD).ok(),
+        typing(&eva, &["login", "--user", "eva", "--password-stdin", "--yes", "-vvv"], PASSWORD)
+            .ok(),
         log_in_as(&eva, "eva", "mistyped-password"),
         log_in_as(&eva, PASSWORD, "eva"),
         log_in(&eva, &api.secret[..110]),
@@ -691,24 +962,40 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
     ];
     assert_eq!(answers.each_ref().map(|answer| answer.status), [401, 200, 200, 403, 200, 401]);
     // a token where a file, an id or nothing belongs
-    for args in [&["ls", "--token-file"][..], &["login"], &["token", "revoke"], &["show"], &["logout"]] {
+    for args in
+        [&["ls", "--token-file"][..], &["login"], &["token", "revoke"], &["show"], &["logout"]]
+    {
         outputs.push(admin.vsctl(&[args, &[&api.secret]].concat()));
     }
     outputs.push(admin.vsctl(&["share", "revoke", &link.secret]));
     outputs.push(cluster.node(1).vsd(&["serve", "--token", &join.secret]));
     assert!(outputs[2..].iter().all(|output| output.code != 0));
     await_entry(&admin, &[("user", "a link"), ("outcome", "VS-E0401")]);
-    for line in
-        ["audit ls", "events", "logs -n 1000", "token ls --all", "share ls", "user ls", "context ls", "config view"]
-    {
-        outputs.push(admin.vsctl(&line.split(' ').chain(["-o", "json", "-vvv"]).collect::<Vec<_>>()).ok());
+    for line in [
+        "audit ls",
+        "events",
+        "logs -n 1000",
+        "token ls --all",
+        "share ls",
+        "user ls",
+        "context ls",
+        "config view",
+    ] {
+        outputs.push(
+            admin.vsctl(&line.split(' ').chain(["-o", "json", "-vvv"]).collect::<Vec<_>>()).ok(),
+        );
     }
 
-    let mut places: Vec<_> =
-        outputs.iter().map(|output| output.out() + &output.err).chain(answers.iter().map(body)).collect();
+    let mut places: Vec<_> = outputs
+        .iter()
+        .map(|output| output.out() + &output.err)
+        .chain(answers.iter().map(body))
+        .collect();
     for node in [cluster.node(0), cluster.node(1)] {
         assert!(node.log().contains("TRACE"));
-        let of_process = |file| fs::read_to_string(format!("/proc/{}/{file}", node.pid())).expect("the node runs");
+        let of_process = |file| {
+            fs::read_to_string(format!("/proc/{}/{file}", node.pid())).expect("the node runs")
+        };
         places.extend([node.log(), of_process("cmdline"), of_process("environ")]);
     }
     let tokens = [token_of(&admin), token_of(&eva), join.secret, api.secret];

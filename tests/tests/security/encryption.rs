@@ -41,9 +41,11 @@ struct Samples(PathBuf);
 impl Samples {
     fn of(video: &Path) -> Self {
         let bytes = fs::read(video).expect("the video is readable");
-        let is_telling = |piece: &&[u8]| !piece.contains(&b'\n') && BTreeSet::from_iter(*piece).len() > 26;
+        let is_telling =
+            |piece: &&[u8]| !piece.contains(&b'\n') && BTreeSet::from_iter(*piece).len() > 26;
         let parts = bytes.chunks(bytes.len() / SAMPLES + SAMPLE_BYTES);
-        let mut pieces: Vec<_> = parts.filter_map(|part| part.chunks_exact(SAMPLE_BYTES).find(is_telling)).collect();
+        let mut pieces: Vec<_> =
+            parts.filter_map(|part| part.chunks_exact(SAMPLE_BYTES).find(is_telling)).collect();
         assert!(pieces.len() > SAMPLES / 10, "only {} samples", pieces.len());
         pieces.push(SUBTITLE.as_bytes());
         let file = video.with_extension("samples");
@@ -54,8 +56,11 @@ impl Samples {
     /// The files below a folder that have one of them. The reserve is large and holds nothing.
     fn found_in(&self, folder: &Path) -> String {
         assert!(folder.is_dir(), "there is no {}", folder.display());
-        let found =
-            run(bare("grep").env("LC_ALL", "C").args(["-rlsaF", "--exclude=reserve", "-f"]).arg(&self.0).arg(folder));
+        let found = run(bare("grep")
+            .env("LC_ALL", "C")
+            .args(["-rlsaF", "--exclude=reserve", "-f"])
+            .arg(&self.0)
+            .arg(folder));
         assert_eq!(found.err, "");
         found.out()
     }
@@ -63,13 +68,18 @@ impl Samples {
     /// Requires that neither the data directory nor the folder for temporary files has one.
     #[track_caller]
     fn assert_hidden(&self, node: &Node) {
-        assert_eq!(self.found_in(&node.data_dir()) + &self.found_in(&node.data_dir().with_file_name("tmp")), "");
+        assert_eq!(
+            self.found_in(&node.data_dir())
+                + &self.found_in(&node.data_dir().with_file_name("tmp")),
+            ""
+        );
     }
 }
 
 fn fsck(node: &Node, key: Option<&Path>, flags: &[&str]) -> Output {
     let config = node.work_dir().join("fsck.toml");
-    let text = format!("[storage]\nkey_file = {:?}\n", key.and_then(Path::to_str).unwrap_or_default());
+    let text =
+        format!("[storage]\nkey_file = {:?}\n", key.and_then(Path::to_str).unwrap_or_default());
     fs::write(&config, text).expect("the configuration is written");
     let args = ["fsck", "--deep", "--config", config.to_str().expect("the path is UTF-8")];
     vsd(&[&args[..], flags].concat(), &node.data_dir())
@@ -90,10 +100,18 @@ fn await_reencrypted(node: &Node) {
 /// Kills node and client when a part of a file is durable, and returns the session.
 fn kill_during_upload(node: &mut Node, file: &Path, bytes_per_s: u64) -> Value {
     let tools = node.tools().clone();
-    let upload =
-        start(tools.command("vsctl").args(["upload", "--bwlimit", &format!("{bytes_per_s}B/s")]).arg(file), None);
+    let upload = start(
+        tools
+            .command("vsctl")
+            .args(["upload", "--bwlimit", &format!("{bytes_per_s}B/s")])
+            .arg(file),
+        None,
+    );
     let session = wait_for("durable bytes", || {
-        tools.sessions(&[]).pop().filter(|session| session["durable_bytes"].as_u64() > Some(bytes_per_s / 2))
+        tools
+            .sessions(&[])
+            .pop()
+            .filter(|session| session["durable_bytes"].as_u64() > Some(bytes_per_s / 2))
     });
     node.kill();
     upload.kill();
@@ -105,10 +123,16 @@ fn kill_during_upload(node: &mut Node, file: &Path, bytes_per_s: u64) -> Value {
 #[track_caller]
 fn resume(node: &Node, file: &Path, session: &Value) -> Video {
     let open = node.tools().sessions(&[]);
-    assert!(open.len() == 1 && open[0]["durable_bytes"].as_u64() >= session["durable_bytes"].as_u64(), "{open:?}");
+    assert!(
+        open.len() == 1 && open[0]["durable_bytes"].as_u64() >= session["durable_bytes"].as_u64(),
+        "{open:?}"
+    );
     let video = Video::store(node.tools(), file, &[]);
     let all = node.tools().sessions(&["--all"]);
-    assert!(all.iter().any(|ended| ended["id"] == session["id"] && ended["video_id"] == *video.id), "{all:?}");
+    assert!(
+        all.iter().any(|ended| ended["id"] == session["id"] && ended["video_id"] == *video.id),
+        "{all:?}"
+    );
     video
 }
 
@@ -143,7 +167,8 @@ fn no_plain_byte_reaches_the_disk_during_an_upload_that_is_killed_and_resumed() 
 
     node.restart();
     video.assert_reads(node.tools());
-    let subtitles = fs::read_to_string(node.tools().download_track(&video.id, "s0")).expect("subtitles are text");
+    let subtitles = fs::read_to_string(node.tools().download_track(&video.id, "s0"))
+        .expect("subtitles are text");
     assert!(subtitles.contains(SUBTITLE), "{subtitles}");
     let secret = fs::read_to_string(&key).expect("the key is readable");
     assert!(!node.log().contains(&secret[..64]));
@@ -199,16 +224,21 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
     [&secret, &plain].iter().for_each(|dir| fs::create_dir(dir).expect("the folder is created"));
     let dirs = format!("storage.dirs={},{}", secret.display(), plain.display());
     let credentials = format!("CREDENTIALS_DIRECTORY={}", folder.path().display());
-    let mut cluster =
-        Cluster::start_with(1, &[&dirs, &format!("storage.plain_dirs={}", plain.display())], |_, node| {
+    let mut cluster = Cluster::start_with(
+        1,
+        &[&dirs, &format!("storage.plain_dirs={}", plain.display())],
+        |_, node| {
             node.run_by(&["env", &credentials]);
-        });
+        },
+    );
     let (node, mut videos) = (cluster.node(0), Vec::new());
     wait_for("a good share of chunks in each directory", || {
         let file = numbered(Clip::Standard, videos.len() as u64, &node.work_dir());
         videos.push(Video::store(node.tools(), &file, &[]));
         let metrics = node.metrics();
-        (1..=2).all(|dir| metrics[&format!("vsd_dir_chunk_bytes{{dir=\"{dir}\"}}")] > 200_000.0).then_some(())
+        (1..=2)
+            .all(|dir| metrics[&format!("vsd_dir_chunk_bytes{{dir=\"{dir}\"}}")] > 200_000.0)
+            .then_some(())
     });
     let samples = Samples::of(&videos[0].path);
     assert_ne!(samples.found_in(&plain), "");
@@ -220,7 +250,11 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
     cluster.kill(0);
     fs::rename(&secret, folder.path().join("unmounted")).expect("the folder is moved");
     cluster.restart(0);
-    assert_eq!(check(cluster.node(0))["status"], "warning", "the disk that is away may need any key");
+    assert_eq!(
+        check(cluster.node(0))["status"],
+        "warning",
+        "the disk that is away may need any key"
+    );
 }
 
 #[test]
@@ -232,7 +266,10 @@ fn a_plain_library_is_encrypted_and_then_its_key_is_replaced() {
     let second = numbered(Clip::Standard, 2, &node.work_dir());
     let session = kill_during_upload(&mut node, &second, 64 << 10);
     let found = samples.found_in(&node.data_dir());
-    assert!(found.contains("/chunks/") && found.contains("/spool/"), "the samples find plain bytes: {found}");
+    assert!(
+        found.contains("/chunks/") && found.contains("/spool/"),
+        "the samples find plain bytes: {found}"
+    );
 
     node.add_setting(&new_key(&key));
     node.restart();
@@ -252,7 +289,9 @@ fn a_plain_library_is_encrypted_and_then_its_key_is_replaced() {
     await_reencrypted(&node);
     assert_eq!(check(&node)["status"], "warning");
     let third = resume(&node, &third, &session);
-    poll_slowly("the first key to be needed no longer", || (check(&node)["status"] == "ok").then_some(()));
+    poll_slowly("the first key to be needed no longer", || {
+        (check(&node)["status"] == "ok").then_some(())
+    });
     node.kill();
 
     let keys = fs::read_to_string(&key).expect("the keys are readable");
@@ -276,7 +315,8 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     let video = Video::store(&tools, &numbered(Clip::Standard, 1, &cluster.work_dir()), &[]);
     await_healthy(&tools, &[&video]);
     let chunks = list_chunks(cluster.node(2));
-    let largest = chunks.iter().max_by_key(|chunk| chunk["bytes"].as_u64()).expect("the node has chunks");
+    let largest =
+        chunks.iter().max_by_key(|chunk| chunk["bytes"].as_u64()).expect("the node has chunks");
     cluster.terminate(2);
     let _ = fsck(cluster.node(2), Some(&key), &[]).ok();
     flip_bit(cluster.node(2), largest).expect("the bit is flipped");
@@ -288,7 +328,8 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     tools.vsctl(&["scrub", "start", "--wait", "--node", "n3"]).says(&["damaged"]);
     poll_slowly("the chunk to be found damaged and repaired", || {
         let metrics = cluster.node(2).metrics();
-        (metrics["vsd_scrub_damaged_total"] >= 1.0 && metrics["vsd_damaged_chunks"] == 0.0).then_some(())
+        (metrics["vsd_scrub_damaged_total"] >= 1.0 && metrics["vsd_damaged_chunks"] == 0.0)
+            .then_some(())
     });
     await_healthy(&tools, &[&video]);
     let samples = Samples::of(&video.path);

@@ -55,11 +55,15 @@ fn node_on(ip: &str, folder: &Path) -> (Node, Tools) {
 /// A handshake as a browser makes it that trusts this certificate: it checks the name and the dates.
 fn handshake(addr: &str, trusted_pem: &str) -> io::Result<()> {
     let mut roots = RootCertStore::empty();
-    roots.add(CertificateDer::from_pem_slice(trusted_pem.as_bytes()).expect("it is PEM")).expect("it is a certificate");
-    let config = ClientConfig::builder_with_provider(PROVIDER.clone()).with_safe_default_protocol_versions();
+    roots
+        .add(CertificateDer::from_pem_slice(trusted_pem.as_bytes()).expect("it is PEM"))
+        .expect("it is a certificate");
+    let config =
+        ClientConfig::builder_with_provider(PROVIDER.clone()).with_safe_default_protocol_versions();
     let config = config.expect("ring has them").with_root_certificates(roots).with_no_client_auth();
     let mut client =
-        ClientConnection::new(Arc::new(config), "localhost".try_into().expect("it is a name")).expect("a client");
+        ClientConnection::new(Arc::new(config), "localhost".try_into().expect("it is a name"))
+            .expect("a client");
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
     client.complete_io(&mut stream).map(drop)
@@ -81,17 +85,24 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     node.restart();
     assert_requires_tls(tools.endpoint());
     for secret in ["admin.token", "tls.toml"] {
-        let mode = fs::metadata(node.data_dir().join(secret)).expect("the file exists").permissions().mode();
+        let mode = fs::metadata(node.data_dir().join(secret))
+            .expect("the file exists")
+            .permissions()
+            .mode();
         assert_eq!(mode & 0o777, 0o600, "{secret}");
     }
     let (log, token) = (node.log(), text(&node.data_dir().join("admin.token")));
     assert!(!log.contains(token.trim()), "{log}");
-    let line = log.lines().find_map(|line| line.split_once("log in with: ")).expect("the log tells how").1;
+    let line =
+        log.lines().find_map(|line| line.split_once("log in with: ")).expect("the log tells how").1;
     tools.shell(line).ok().says(&["logged in as admin"]);
     let _ = tools.shell(&format!("vsctl context add home {} --use", tools.endpoint())).ok();
     let file = numbered(Clip::Short, 1, &node.work_dir());
-    let _ = tools.shell(&format!("vsctl upload {} && vsplay @last --headless --no-clock", file.display())).ok();
-    handshake(tools.endpoint(), &text(&node.data_dir().join("authority.pem"))).expect("others can trust the authority");
+    let _ = tools
+        .shell(&format!("vsctl upload {} && vsplay @last --headless --no-clock", file.display()))
+        .ok();
+    handshake(tools.endpoint(), &text(&node.data_dir().join("authority.pem")))
+        .expect("others can trust the authority");
 
     // neither a restart nor `insecure` opens it again, or makes a second admin token
     node.kill();
@@ -135,7 +146,10 @@ fn try_join(addr: &str, token: Option<&str>) -> Output {
         node.add_setting(&format!("node.token_file={}", folder.path().join("token").display()));
     }
     let refused = node.vsd(&["serve", "--join", addr]);
-    assert!(!refused.err.contains(&format!("--endpoint {}", node.addr())), "the hint leads nowhere: {refused}");
+    assert!(
+        !refused.err.contains(&format!("--endpoint {}", node.addr())),
+        "the hint leads nowhere: {refused}"
+    );
     refused
 }
 
@@ -150,12 +164,14 @@ fn join(cluster: &mut Cluster, token: &Issued) -> usize {
 #[test]
 fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
     let mut cluster = Cluster::start(1, &[]);
-    let (admin, addr, other) = (cluster.tools(0).clone(), cluster.node(0).addr().to_owned(), Library::start(&[]));
+    let (admin, addr, other) =
+        (cluster.tools(0).clone(), cluster.node(0).addr().to_owned(), Library::start(&[]));
     let foreign = Issued::by(other.admin(), &["node", "token"]).secret;
     try_join(&addr, Some(&foreign)).fails(4, "VS-E0403").says(&["does not speak TLS"]);
     secure(&cluster);
     let create = |flags: &[&str]| Issued::by(&admin, &[&["node", "token"], flags].concat());
-    let (brief, once, reusable) = (create(&["--ttl", "1s"]), create(&[]), create(&["--reusable", "--ttl", "never"]));
+    let (brief, once, reusable) =
+        (create(&["--ttl", "1s"]), create(&[]), create(&["--reusable", "--ttl", "never"]));
     for token in [&once, &reusable, &reusable] {
         let at = join(&mut cluster, token);
         assert_requires_tls(cluster.node(at).addr());
@@ -169,7 +185,8 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
     let eve = Issued::by(&admin, &["token", "create", "--user", "eve"]).save(&admin);
     let demoted = create(&["--token-file", &eve]);
     let _ = admin.vsctl(&["user", "set", "eve", "--role", "viewer"]).ok();
-    let wrong = Token { secret: Secret([7; 32]), ..once.secret.parse().expect("it is a token") }.reveal();
+    let wrong =
+        Token { secret: Secret([7; 32]), ..once.secret.parse().expect("it is a token") }.reveal();
     for (token, why) in [
         (None, "only with a join token"),
         (Some(&once.secret), "used"),
@@ -179,14 +196,21 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
         (Some(&wrong), "is not known"),
         (Some(&token_of(&admin)), "one of an account"),
     ] {
-        try_join(cluster.node(1).addr(), token.map(String::as_str)).fails(4, "VS-E0402").says(&[why, "node token"]);
+        try_join(cluster.node(1).addr(), token.map(String::as_str))
+            .fails(4, "VS-E0402")
+            .says(&[why, "node token"]);
     }
     try_join(&addr, Some(&once.secret[..100])).fails(4, "VS-E0402").says(&["cut off"]);
-    try_join(&addr, Some(&foreign)).fails(4, "VS-E0403").says(&["no secret was sent", "node token"]);
+    try_join(&addr, Some(&foreign))
+        .fails(4, "VS-E0403")
+        .says(&["no secret was sent", "node token"]);
     assert_eq!(admin.items(&["node", "ls"]).len(), 4);
     wait_for("the refusals to be audited", || {
         let refused = admin.items(&["audit", "ls", "--refused"]);
-        refused.iter().any(|entry| entry["action"] == "Peer/Join" && entry["token"] == reusable.id).then_some(())
+        refused
+            .iter()
+            .any(|entry| entry["action"] == "Peer/Join" && entry["token"] == reusable.id)
+            .then_some(())
     });
 
     // a member needs its token no more
@@ -214,15 +238,21 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
     // a certificate for n1 that this cluster's authority did not sign
     let (other, file) = (Library::start(&[]), cluster.node(0).data_dir().join("tls.toml"));
     let mut forged: toml_edit::DocumentMut = text(&file).parse().expect("it is TOML");
-    forged["authority"]["key"] = toml_edit::value(rcgen::KeyPair::generate().expect("a key is made").serialize_pem());
-    fs::write(other.node.data_dir().join("tls.toml"), forged.to_string()).expect("the file is written");
+    forged["authority"]["key"] =
+        toml_edit::value(rcgen::KeyPair::generate().expect("a key is made").serialize_pem());
+    fs::write(other.node.data_dir().join("tls.toml"), forged.to_string())
+        .expect("the file is written");
     let tokens = admin.items(&["token", "ls"]);
     let refused = call_as(&other.node, &addr);
-    assert!(refused.code != 0 && refused.stdout.is_empty() && admin.items(&["token", "ls"]) == tokens, "{refused}");
+    assert!(
+        refused.code != 0 && refused.stdout.is_empty() && admin.items(&["token", "ls"]) == tokens,
+        "{refused}"
+    );
 
     let node = cluster.node(at);
     node.vsd(&["rejoin", &addr]).fails(4, "VS-E0402").says(&["node token"]);
-    let token_file = format!("node.token_file={}", Issued::by(&admin, &["node", "token"]).save(&admin));
+    let token_file =
+        format!("node.token_file={}", Issued::by(&admin, &["node", "token"]).save(&admin));
     cluster.node_mut(at).add_setting(&token_file);
     cluster.node(at).vsd(&["rejoin", &addr]).ok().says(&["is n3 now"]);
     cluster.restart(at);
@@ -235,26 +265,37 @@ fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
     let (admin, work_dir) = (cluster.any_node(), cluster.work_dir());
     let (reader, writer) = (admin.other_user("reader"), admin.other_user("writer"));
     let video = Video::store(&admin, &numbered(Clip::Tiny, 0, &work_dir), &[]);
-    let (is_stopped, reads, writes) = (AtomicBool::new(false), AtomicU64::new(0), AtomicU64::new(0));
+    let (is_stopped, reads, writes) =
+        (AtomicBool::new(false), AtomicU64::new(0), AtomicU64::new(0));
     let mut ids = vec![video.id.clone()];
     thread::scope(|scope| {
         let _stop = StopOnDrop(&is_stopped);
-        let write = |turn| ids.push(writer.upload(&numbered(Clip::Short, turn + 1, &work_dir), &[]).id);
+        let write =
+            |turn| ids.push(writer.upload(&numbered(Clip::Short, turn + 1, &work_dir), &[]).id);
         let read = |_| _ = reader.vsctl(&["download", "--force", &video.id, "copy.mp4"]).ok();
-        let clients =
-            [scope.spawn(repeat(&is_stopped, &reads, read)), scope.spawn(repeat(&is_stopped, &writes, write))];
+        let clients = [
+            scope.spawn(repeat(&is_stopped, &reads, read)),
+            scope.spawn(repeat(&is_stopped, &writes, write)),
+        ];
         // until each client has begun and ended something new
         let await_turns = || {
             let before = [&reads, &writes].map(|count| (count, count.load(Ordering::SeqCst)));
-            let is_done = || before.iter().all(|(count, before)| count.load(Ordering::SeqCst) >= before + 2);
-            wait_for("the clients", || (is_done() || clients.iter().any(|client| client.is_finished())).then_some(()));
+            let is_done =
+                || before.iter().all(|(count, before)| count.load(Ordering::SeqCst) >= before + 2);
+            wait_for("the clients", || {
+                (is_done() || clients.iter().any(|client| client.is_finished())).then_some(())
+            });
         };
         let _ = admin.vsctl(&["cluster", "secure", "--prepare", "--yes"]).ok();
         for client in [&reader, &writer] {
             let _ = log_in(client, &token_of(&admin)).ok();
         }
         await_turns();
-        assert_eq!(admin.other_user("late").vsctl(&["show", &video.id]).code, 0, "no log-in is required yet");
+        assert_eq!(
+            admin.other_user("late").vsctl(&["show", &video.id]).code,
+            0,
+            "no log-in is required yet"
+        );
         secure(&cluster);
         await_turns();
     });
@@ -277,14 +318,21 @@ fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
 fn unpack(build: &str, name: &str) -> (TempDir, Value) {
     let (fixture, stored) = (repo::root().join("tests/fixtures").join(build), folder());
     let archive = fixture.join(name).with_extension("tar.gz");
-    let _ = program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
-    let expected: Value = serde_json::from_str(&text(&fixture.join("expected.json"))).expect("it is JSON");
+    let _ =
+        program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path()))
+            .ok();
+    let expected: Value =
+        serde_json::from_str(&text(&fixture.join("expected.json"))).expect("it is JSON");
     (stored, expected[name].clone())
 }
 
 #[track_caller]
 fn assert_reads_stored(tools: &Tools, expected: &Value) {
-    let videos = expected["videos"].as_array().expect("videos are a list").iter().map(|video| &video["shown"]);
+    let videos = expected["videos"]
+        .as_array()
+        .expect("videos are a list")
+        .iter()
+        .map(|video| &video["shown"]);
     let ready: Vec<_> = videos.filter(|shown| shown["status"] == "ready").collect();
     assert_eq!(tools.ls(&[]).len(), ready.len());
     for shown in ready {
@@ -304,8 +352,12 @@ fn a_cluster_of_an_earlier_release_moves_to_tls_and_starts_again() {
         fs::rename(stored.path().join(id), node.data_dir()).expect("the folder is moved");
         node
     };
-    let mut nodes: Vec<_> =
-        expected["nodes"].as_object().expect("nodes are an object").iter().map(stored_node).collect();
+    let mut nodes: Vec<_> = expected["nodes"]
+        .as_object()
+        .expect("nodes are an object")
+        .iter()
+        .map(stored_node)
+        .collect();
     let tools = nodes[0].tools().clone();
     let start = |nodes: &mut [Node]| {
         nodes.iter_mut().for_each(Node::launch);
@@ -329,7 +381,9 @@ fn a_node_of_an_earlier_release_is_opened_to_a_network_and_gives_up_its_way_back
         fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is moved");
         if can_go_back {
             let refused = node.vsd(&["serve"]);
-            node.add_setting(refused.fails(3, "VS-E0301").says(&["cannot go back"]).after("--set "));
+            node.add_setting(
+                refused.fails(3, "VS-E0301").says(&["cannot go back"]).after("--set "),
+            );
         }
         node.restart();
         assert_requires_tls(tools.endpoint());
@@ -339,18 +393,31 @@ fn a_node_of_an_earlier_release_is_opened_to_a_network_and_gives_up_its_way_back
 }
 
 #[test]
-fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authority_only_on_purpose() {
+fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authority_only_on_purpose()
+{
     let mut library = Library::start(&[]);
     let (admin, rescuer) = (library.admin().clone(), library.admin().other_user("rescuer"));
     let (eva, id) = (library.add_user("eva", "viewer"), admin.upload(&Clip::Short.path(), &[]).id);
-    let lost = admin.items(&["token", "ls"]).into_iter().find(|token| token["user"] == "admin").expect("it is listed");
+    let lost = admin
+        .items(&["token", "ls"])
+        .into_iter()
+        .find(|token| token["user"] == "admin")
+        .expect("it is listed");
     let _ = admin.vsctl(&["token", "revoke", lost["id"].as_str().expect("an id is text")]).ok();
     admin.vsctl(&["user", "ls"]).fails(4, "VS-E0402");
-    log_in(&rescuer, &library.node.vsd(&["admin-token"]).ok().out()).ok().says(&["logged in as admin"]);
+    log_in(&rescuer, &library.node.vsd(&["admin-token"]).ok().out())
+        .ok()
+        .says(&["logged in as admin"]);
     assert_eq!(rescuer.items(&["user", "ls"]).len(), 2);
     let file = admin.home().join("admin.token");
     let mut to_file = library.node.vsd_command(&["admin-token"]);
-    assert!(to_file.stdout(fs::File::create(&file).expect("it is created")).status().expect("vsd runs").success());
+    assert!(
+        to_file
+            .stdout(fs::File::create(&file).expect("it is created"))
+            .status()
+            .expect("vsd runs")
+            .success()
+    );
     assert_eq!(fs::metadata(&file).expect("the file exists").permissions().mode() & 0o777, 0o600);
 
     library.node.kill();
@@ -381,7 +448,8 @@ fn one_node_of_a_cluster_with_tls_recovers_with_its_accounts_and_another_comes_b
     assert_requires_tls(cluster.node(2).addr());
     video.assert_reads(&admin);
 
-    let (survivor, token) = (cluster.advertised_addr(2).to_owned(), Issued::by(&admin, &["node", "token"]));
+    let (survivor, token) =
+        (cluster.advertised_addr(2).to_owned(), Issued::by(&admin, &["node", "token"]));
     cluster.node_mut(1).set_first_start(FirstStart::Join(survivor));
     cluster.node_mut(1).add_setting(&format!("node.token_file={}", token.save(&admin)));
     cluster.restart(1);
@@ -394,7 +462,8 @@ fn an_own_certificate_is_for_browsers_and_is_read_again_when_it_changes() {
     let folder = folder();
     let [certificate, key] = ["certificate.pem", "key.pem"].map(|name| folder.path().join(name));
     let [(old, old_key), (new, new_key)] = [(); 2].map(|()| {
-        let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("a certificate is made");
+        let made = rcgen::generate_simple_self_signed(["localhost".to_owned()])
+            .expect("a certificate is made");
         (made.cert.pem(), made.signing_key.serialize_pem())
     });
     let write = |path: &Path, pem: &str| fs::write(path, pem).expect("the file is written");
@@ -420,7 +489,9 @@ fn an_own_certificate_is_for_browsers_and_is_read_again_when_it_changes() {
 /// The variables that shift the clock of a process, if faketime is installed.
 fn shifted_clock(offset: &str) -> Option<[String; 3]> {
     let folders = fs::read_dir("/usr/lib").ok()?.flatten();
-    let library = folders.map(|folder| folder.path().join("faketime/libfaketime.so.1")).find(|path| path.exists())?;
+    let library = folders
+        .map(|folder| folder.path().join("faketime/libfaketime.so.1"))
+        .find(|path| path.exists())?;
     Some([
         format!("LD_PRELOAD={}", library.display()),
         format!("FAKETIME={offset}"),
@@ -439,7 +510,10 @@ fn a_wrong_clock_is_explained_to_clients_and_does_not_split_the_cluster() {
     let admin = cluster.tools(0).clone();
     let token = Issued::by(&admin, &["token", "create"]).secret;
     for (clock, what) in [(&ahead, "has expired"), (&behind, "is not valid yet")] {
-        admin.shell(&format!("{} vsctl ls", clock.join(" "))).fails(4, "VS-E0403").says(&[what, "clock", "date -u"]);
+        admin
+            .shell(&format!("{} vsctl ls", clock.join(" ")))
+            .fails(4, "VS-E0403")
+            .says(&[what, "clock", "date -u"]);
     }
 
     let entries = admin.items(&["audit", "ls"]);
@@ -452,6 +526,7 @@ fn a_wrong_clock_is_explained_to_clients_and_does_not_split_the_cluster() {
     admin.await_available();
     let program = admin.other_user("program");
     let _ = log_in(&program, &token).ok();
-    Video::store_when_available(&program, &numbered(Clip::Short, 1, &cluster.work_dir())).assert_reads(&program);
+    Video::store_when_available(&program, &numbered(Clip::Short, 1, &cluster.work_dir()))
+        .assert_reads(&program);
     assert!(admin.items(&["audit", "ls"]).ends_with(&entries), "it does not expire the audit log");
 }

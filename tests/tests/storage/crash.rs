@@ -43,7 +43,10 @@ fn a_killed_upload_continues_from_the_server_s_offset() {
     );
     let sessions = tools.sessions(&["--all"]);
     assert_eq!(sessions.len(), 1, "the session continues: {sessions:?}");
-    assert_eq!((&sessions[0]["id"], &sessions[0]["video_id"]), (&session, &video.id.as_str().into()));
+    assert_eq!(
+        (&sessions[0]["id"], &sessions[0]["video_id"]),
+        (&session, &video.id.as_str().into())
+    );
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
     node.await_clean();
 }
@@ -58,7 +61,8 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
         proxy.await_calls_sent(sent + (2 << 20));
         run.kill();
     };
-    let (one, other) = (numbered(Clip::Heavy, 1, &node.work_dir()), numbered(Clip::Heavy, 2, &node.work_dir()));
+    let (one, other) =
+        (numbered(Clip::Heavy, 1, &node.work_dir()), numbered(Clip::Heavy, 2, &node.work_dir()));
     interrupt_upload(&one);
     interrupt_upload(&other);
     let sessions = tools.sessions(&[]);
@@ -66,8 +70,10 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
     assert!(tools.ls(&[]).is_empty(), "incomplete videos are not listed");
     let id_of = |file: &std::path::Path| {
         let name = file.file_name().expect("the path has a name").to_string_lossy().into_owned();
-        let session =
-            sessions.iter().find(|session| session["file_name"] == name.as_str()).expect("the session is listed");
+        let session = sessions
+            .iter()
+            .find(|session| session["file_name"] == name.as_str())
+            .expect("the session is listed");
         session["id"].as_str().expect("the id is text").to_owned()
     };
 
@@ -80,7 +86,8 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
         "-o",
         "jsonl",
     ]);
-    let video = resumed.ok().json_lines()[0]["video_id"].as_str().expect("the video has an id").to_owned();
+    let video =
+        resumed.ok().json_lines()[0]["video_id"].as_str().expect("the video has an id").to_owned();
     assert_eq!(tools.download(&video, &node.work_dir().join("copy.mp4")), sha256(&one));
 
     let plan = tools.vsctl(&["session", "cancel", &id_of(&other), "--dry-run"]).ok();

@@ -38,7 +38,11 @@ fn readable(node: &Node, numbers: std::ops::Range<u32>) -> Vec<u32> {
     let is_there = |number: &u32| match get(node, *number) {
         answer if answer.status == 404 => false,
         answer => {
-            assert!(answer.status == 200 && answer.body == bytes(*number), "chunk {number}: {}", answer.status);
+            assert!(
+                answer.status == 200 && answer.body == bytes(*number),
+                "chunk {number}: {}",
+                answer.status
+            );
             true
         }
     };
@@ -67,7 +71,10 @@ fn a_missing_directory_returns_with_all_its_chunks() {
         assert_eq!(put(&node, number).status, 201, "chunk {number}");
     }
     let before = node.metrics();
-    assert!((1..=2).all(|dir| before[&format!("vsd_dir_chunks{{dir=\"{dir}\"}}")] > 3.0), "{before:?}");
+    assert!(
+        (1..=2).all(|dir| before[&format!("vsd_dir_chunks{{dir=\"{dir}\"}}")] > 3.0),
+        "{before:?}"
+    );
     assert_eq!(before["vsd_chunks"], f64::from(CHUNKS));
     node.stop(Signal::SIGTERM);
 
@@ -107,7 +114,9 @@ fn a_missing_directory_returns_with_all_its_chunks() {
 
     let other_node = Node::start(&[]);
     let mut command = program::bare(program::path("vsd"));
-    command.args(["serve", "--bootstrap", "--listen", "127.0.0.1:0", "--data-dir"]).arg(home.path().join("other"));
+    command
+        .args(["serve", "--bootstrap", "--listen", "127.0.0.1:0", "--data-dir"])
+        .arg(home.path().join("other"));
     let output = program::run(command.args(["--set", &format!("storage.dirs={}", a.display())]));
     output.fails(3, "VS-E0302");
     assert!(output.err.contains("belongs to n1 of cluster"), "{output}");
@@ -152,11 +161,16 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     let mut node = Node::start(&[]);
     node.stop(Signal::SIGTERM);
     let kept = node.work_dir().join("kept");
-    fs::rename(node.data_dir(), &kept).and_then(|()| fs::create_dir(node.data_dir())).expect("the folder is replaced");
+    fs::rename(node.data_dir(), &kept)
+        .and_then(|()| fs::create_dir(node.data_dir()))
+        .expect("the folder is replaced");
     let Some(mount) = Mount::new(&node.data_dir(), "1700m") else { return };
-    let _ = program::run(program::bare("cp").arg("-a").arg(kept.join(".")).arg(node.data_dir())).ok();
+    let _ =
+        program::run(program::bare("cp").arg("-a").arg(kept.join(".")).arg(node.data_dir())).ok();
     node.restart();
-    wait_for("the metadata reserve", || (node.metrics()["vsd_meta_reserve_bytes"] > 0.0).then_some(()));
+    wait_for("the metadata reserve", || {
+        (node.metrics()["vsd_meta_reserve_bytes"] > 0.0).then_some(())
+    });
     let tools = node.tools().clone();
     let file = numbered(Clip::Short, 1, &node.work_dir());
     let video = tools.upload(&file, &[]);
@@ -170,7 +184,9 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     while writer.write_all(&block).is_ok() {}
     node.signal(Signal::SIGCONT);
     drop(writer);
-    wait_for("the reserve to be released", || (node.metrics()["vsd_meta_reserve_bytes"] == 0.0).then_some(()));
+    wait_for("the reserve to be released", || {
+        (node.metrics()["vsd_meta_reserve_bytes"] == 0.0).then_some(())
+    });
     assert_eq!(put(&node, 2).status, 507);
     assert_eq!(get(&node, 1).body, bytes(1));
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
@@ -185,7 +201,9 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
 
     fs::remove_file(other_file).expect("the file is removed");
-    wait_for("the reserve to be restored", || (node.metrics()["vsd_meta_reserve_bytes"] > 0.0).then_some(()));
+    wait_for("the reserve to be restored", || {
+        (node.metrics()["vsd_meta_reserve_bytes"] > 0.0).then_some(())
+    });
     wait_for("chunks to be accepted", || (put(&node, 2).status < 300).then_some(()));
     node.stop(Signal::SIGTERM);
     drop(mount);

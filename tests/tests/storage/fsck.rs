@@ -58,7 +58,9 @@ fn flip_bit_at(path: &Path, offset: u64) {
 
 /// The records of a superblock, as `vsd inspect` lists them.
 fn records(node: &Node, number: u32) -> Vec<Value> {
-    let output = vsd(&["inspect", "superblock", &number.to_string(), "--json"], &node.data_dir()).ok().json();
+    let output = vsd(&["inspect", "superblock", &number.to_string(), "--json"], &node.data_dir())
+        .ok()
+        .json();
     output["records"].as_array().expect("records are a list").clone()
 }
 
@@ -77,8 +79,10 @@ fn kinds(output: &Output, severity: &str) -> Vec<String> {
 /// A stopped node with one video.
 fn stopped() -> (Node, String) {
     let mut node = Node::start(&[]);
-    let video =
-        node.tools().upload(&numbered(Clip::Standard, 1, &node.work_dir()), &["--title", "Only\u{1b}[31m Copy"]);
+    let video = node.tools().upload(
+        &numbered(Clip::Standard, 1, &node.work_dir()),
+        &["--title", "Only\u{1b}[31m Copy"],
+    );
     assert_eq!(node.stop(Signal::SIGTERM), 143);
     (node, video.id)
 }
@@ -92,7 +96,10 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
     let deep = fsck(&node, &["--deep", "--json"]).ok();
     let report = deep.json();
     assert_eq!(keys(&report), ["data_dir", "deep", "fix", "clean", "dirs", "metadata", "findings"]);
-    assert!(report["clean"] == true && report["findings"].as_array().is_some_and(Vec::is_empty), "{deep}");
+    assert!(
+        report["clean"] == true && report["findings"].as_array().is_some_and(Vec::is_empty),
+        "{deep}"
+    );
     let (dir, metadata) = (&report["dirs"][0], &report["metadata"]);
     assert_eq!(dir["chunks"], metadata["chunks_named"], "{deep}");
     assert!(dir["sealed"] == 1 && metadata["records"].as_u64() > Some(0), "{deep}");
@@ -110,7 +117,8 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
     refused.fails(6, "VS-E0601");
     let pid = node.pid().to_string();
     assert!(
-        refused.err.contains(&format!("process {pid}")) && refused.err.contains(&format!("kill {pid}")),
+        refused.err.contains(&format!("process {pid}"))
+            && refused.err.contains(&format!("kill {pid}")),
         "{refused}"
     );
     fsck(&node, &[]).fails(6, "VS-E0601");
@@ -122,20 +130,28 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
 fn a_damaged_payload_is_found_by_a_deep_check_and_reported_with_its_video() {
     let (node, video) = stopped();
     let bad = records(&node, 1)[2].clone();
-    let (hash, offset) =
-        (bad["hash"].as_str().expect("the hash is text"), bad["offset"].as_u64().expect("the offset is a number"));
+    let (hash, offset) = (
+        bad["hash"].as_str().expect("the hash is text"),
+        bad["offset"].as_u64().expect("the offset is a number"),
+    );
     flip_bit_at(&superblock(&node, 1), offset + RECORD_HEADER + 1000);
     let _ = fsck(&node, &[]).ok();
 
     let output = fsck(&node, &["--deep"]);
     assert_eq!(output.code, 1, "{output}");
-    for part in [hash, "superblock 1:", &format!(" at {offset},"), &video[..8], "1 finding needs attention"] {
+    for part in
+        [hash, "superblock 1:", &format!(" at {offset},"), &video[..8], "1 finding needs attention"]
+    {
         assert!(output.out().contains(part), "{part}: {output}");
     }
     assert!(is_safe_text(&output.out()), "{output}");
     assert!(output.err.starts_with("hint: ") && output.err.contains("vsctl upload"), "{output}");
     let fixed = fsck(&node, &["--deep", "--fix", "--json"]);
-    assert_eq!((fixed.code, kinds(&fixed, "attention")), (1, vec!["quarantined".to_owned()]), "{fixed}");
+    assert_eq!(
+        (fixed.code, kinds(&fixed, "attention")),
+        (1, vec!["quarantined".to_owned()]),
+        "{fixed}"
+    );
     let finding = &findings(&fixed, "attention")[0];
     assert_eq!(
         (&finding["hash"], &finding["superblock"], &finding["offset"]),
@@ -143,16 +159,24 @@ fn a_damaged_payload_is_found_by_a_deep_check_and_reported_with_its_video() {
     );
 
     assert_eq!(records(&node, 1)[2]["state"], "bad_payload");
-    let chunk = vsd(&["inspect", "chunk", hash, "--asset", "1", "--json"], &node.data_dir()).ok().json();
+    let chunk =
+        vsd(&["inspect", "chunk", hash, "--asset", "1", "--json"], &node.data_dir()).ok().json();
     let item = &chunk["items"][0];
-    assert_eq!((&item["live"], &item["crc32c"], &item["offset"]), (&true.into(), &"bad".into(), &offset.into()));
+    assert_eq!(
+        (&item["live"], &item["crc32c"], &item["offset"]),
+        (&true.into(), &"bad".into(), &offset.into())
+    );
     let text = vsd(&["inspect", "chunk", &hash[..10]], &node.data_dir()).ok();
     assert!(text.out().contains("live") && text.out().contains("bad"), "{text}");
 
     // a damaged header is found without a deep check
     flip_bit_at(&superblock(&node, 1), FIRST_RECORD + 20);
     let plain = fsck(&node, &["--json"]);
-    assert_eq!((plain.code, kinds(&plain, "attention")), (1, vec!["quarantined".to_owned()]), "{plain}");
+    assert_eq!(
+        (plain.code, kinds(&plain, "attention")),
+        (1, vec!["quarantined".to_owned()]),
+        "{plain}"
+    );
 }
 
 #[test]
@@ -184,11 +208,18 @@ fn traces_of_a_crash_are_normal_and_damage_is_fixed_where_possible() {
         let bytes = fs::metadata(&path).expect("the file exists").len();
         flip_bit_at(&path, bytes - before_end);
         let output = fsck(&node, &["--json"]);
-        assert_eq!((output.code, kinds(&output, "attention")), (1, vec!["footer_damaged".to_owned()]), "{output}");
+        assert_eq!(
+            (output.code, kinds(&output, "attention")),
+            (1, vec!["footer_damaged".to_owned()]),
+            "{output}"
+        );
         assert!(fsck(&node, &[]).err.contains("vsd fsck --fix"));
         let fixed = fsck(&node, &["--fix", "--json"]).ok();
         assert_eq!(kinds(&fixed, "mended"), ["footer_damaged"], "{fixed}");
-        assert_eq!(fsck(&node, &["--deep", "--json"]).ok().json()["findings"], Value::Array(vec![]));
+        assert_eq!(
+            fsck(&node, &["--deep", "--json"]).ok().json()["findings"],
+            Value::Array(vec![])
+        );
     }
     flip_bit_at(&path, 30);
     let fixed = fsck(&node, &["--fix", "--json"]).ok();
@@ -216,16 +247,25 @@ fn missing_chunks_and_metadata_are_found() {
     let _ = fsck(&node, &[]).ok();
 
     let state = node.data_dir().join("meta/state/g1");
-    let tables =
-        fs::read_dir(&state).expect("the folder is readable").map(|entry| entry.expect("the entry is readable").path());
-    let table =
-        tables.filter(|path| path.extension().is_some_and(|ending| ending == "sst")).max().expect("there is a table");
+    let tables = fs::read_dir(&state)
+        .expect("the folder is readable")
+        .map(|entry| entry.expect("the entry is readable").path());
+    let table = tables
+        .filter(|path| path.extension().is_some_and(|ending| ending == "sst"))
+        .max()
+        .expect("there is a table");
     flip_bit_at(&table, 300);
     let output = fsck(&node, &["--json"]);
-    assert!(output.code == 1 && kinds(&output, "attention").contains(&"metadata".to_owned()), "{output}");
+    assert!(
+        output.code == 1 && kinds(&output, "attention").contains(&"metadata".to_owned()),
+        "{output}"
+    );
     fs::remove_dir_all(node.data_dir().join("meta/raft")).expect("the folder is removed");
     let output = fsck(&node, &["--json"]);
-    assert!(output.code == 1 && kinds(&output, "attention").contains(&"metadata".to_owned()), "{output}");
+    assert!(
+        output.code == 1 && kinds(&output, "attention").contains(&"metadata".to_owned()),
+        "{output}"
+    );
     assert!(!node.data_dir().join("meta/raft").exists(), "it is not created again");
 }
 
@@ -239,9 +279,14 @@ fn invalid_superblocks_are_clear_errors() {
         folder.join(name)
     };
     let header = fs::read(&good).expect("the file is readable")[..8192].to_vec();
-    let random_bytes: Vec<u8> = (0..100_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
+    let random_bytes: Vec<u8> =
+        (0..100_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
     let sparse = make("00000001.vsb", &header);
-    OpenOptions::new().write(true).open(&sparse).and_then(|file| file.set_len(1 << 40)).expect("the file is extended");
+    OpenOptions::new()
+        .write(true)
+        .open(&sparse)
+        .and_then(|file| file.set_len(1 << 40))
+        .expect("the file is extended");
     let pipe = folder.join("00000009.vsb");
     nix::unistd::mkfifo(&pipe, Mode::S_IRUSR).expect("the pipe is created");
     let folder_as_file = folder.join("00000008.vsb");
@@ -263,7 +308,10 @@ fn invalid_superblocks_are_clear_errors() {
     let report = run(bare(program::path("vsd")).args(["inspect", "superblock"]).arg(&sparse)).ok();
     assert!(report.out().contains("1.0 TiB") && report.out().contains("0 records"), "{report}");
     let truncated = make("cut.vsb", &fs::read(&good).expect("the file is readable")[..200_000]);
-    let output = run(bare(program::path("vsd")).args(["inspect", "superblock", "--json"]).arg(&truncated)).ok().json();
+    let output =
+        run(bare(program::path("vsd")).args(["inspect", "superblock", "--json"]).arg(&truncated))
+            .ok()
+            .json();
     assert_eq!(output["footer"]["state"], "missing");
 
     let dir = node.data_dir();
@@ -281,7 +329,11 @@ fn invalid_superblocks_are_clear_errors() {
     fs::copy(&good, superblock(&node, 10)).expect("the file is copied");
     let output = fsck(&node, &["--json", "--deep"]);
     assert_eq!(output.code, 1, "{output}");
-    assert_eq!(kinds(&output, "attention"), ["cut_off", "unreadable", "header_lost", "other_number"], "{output}");
+    assert_eq!(
+        kinds(&output, "attention"),
+        ["cut_off", "unreadable", "header_lost", "other_number"],
+        "{output}"
+    );
     let fixed = fsck(&node, &["--json", "--fix"]);
     assert_eq!(fixed.code, 1, "{fixed}");
     assert!([8, 9, 10].iter().all(|number| superblock(&node, *number).exists()));
@@ -296,6 +348,9 @@ fn a_pipe_that_is_closed_early_is_no_error() {
         superblock(&node, 1).display()
     );
     let output = run(bare("sh").args(["-c", &line])).ok();
-    assert!(output.out().starts_with("superblock") && output.out().lines().count() == 1, "{output}");
+    assert!(
+        output.out().starts_with("superblock") && output.out().lines().count() == 1,
+        "{output}"
+    );
     assert_eq!(output.err, "ended with 0\n", "{output}");
 }

@@ -48,7 +48,8 @@ fn the_space_of_a_purged_video_is_reclaimed_on_every_node() {
         assert!(*now < before * 0.6, "half of the bytes are deleted: {before} {now}");
         // except the page with each chunk's header
         poll_slowly("the disk space to be reclaimed", || {
-            (sum_metric(&cluster, &[*at], "vsd_punched_bytes_total") > 0.9 * (before - now)).then_some(())
+            (sum_metric(&cluster, &[*at], "vsd_punched_bytes_total") > 0.9 * (before - now))
+                .then_some(())
         });
     }
     poll_slowly("the nodes to report it", || {

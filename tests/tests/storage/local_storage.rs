@@ -20,7 +20,9 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
     let mut node = Node::start(&[]);
     let (tools, video) = (node.tools().clone(), store(&node, 1));
     let _ = tools.shell("mkdir moved && mv ../library/chunks/*.vsb moved").ok();
-    poll_slowly("the rescue", || tools.vsctl(&["status"]).out().find("the chunks were written again"));
+    poll_slowly("the rescue", || {
+        tools.vsctl(&["status"]).out().find("the chunks were written again")
+    });
     node.kill();
     node.restart();
     video.assert_downloads(&tools, &[]);
@@ -61,7 +63,11 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
         assert_eq!(tools.show(&video.id)["title"], title, "{damage}");
         let _ = tools.vsctl(&["cluster", "snapshot"]).ok();
     }
-    assert_eq!(node.log().matches("rebuilding the metadata state").count(), 2, "a hole needs no rebuild");
+    assert_eq!(
+        node.log().matches("rebuilding the metadata state").count(),
+        2,
+        "a hole needs no rebuild"
+    );
 
     // a lost log is an error, and never an abort
     node.kill();
@@ -70,17 +76,26 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
         node.vsd(&["serve"]).fails(3, "VS-E0302").says(&["vsd rejoin"]);
     }
     let _ = tools.shell("rm -r ../library/meta").ok();
-    node.vsd(&["serve", "--bootstrap"]).fails(3, "VS-E0302").says(&["its chunks are untouched", "vsd snapshot load"]);
+    node.vsd(&["serve", "--bootstrap"])
+        .fails(3, "VS-E0302")
+        .says(&["its chunks are untouched", "vsd snapshot load"]);
 }
 
 #[test]
 fn a_snapshot_that_finds_no_space_does_not_stop_the_node() {
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();
-    let Some(mount) = Mount::new(&node.data_dir().join("meta/state/snapshots"), "4k") else { return };
-    let snapshot = program::start(tools.command("vsctl").args(["cluster", "snapshot", "--timeout", "2min"]), None);
-    let is_repeated =
-        || node.log().contains("cannot write a snapshot") && node.metrics()["vsd_log_repeats_total"] >= 1.0;
+    let Some(mount) = Mount::new(&node.data_dir().join("meta/state/snapshots"), "4k") else {
+        return;
+    };
+    let snapshot = program::start(
+        tools.command("vsctl").args(["cluster", "snapshot", "--timeout", "2min"]),
+        None,
+    );
+    let is_repeated = || {
+        node.log().contains("cannot write a snapshot")
+            && node.metrics()["vsd_log_repeats_total"] >= 1.0
+    };
     wait_for("two attempts", || is_repeated().then_some(()));
     tools.configure(&[("trash.keep", "1d")]);
     mount.remount("size=10m");
@@ -106,13 +121,26 @@ fn node_on(mount: impl Fn(&Path) -> Option<Mount>) -> Option<(Node, Mount, [u64;
 
 /// Puts chunks until the disk is full or `count` are there, of which every fourth stays. Then compacts, and returns the
 /// used bytes of the disk before and after.
-fn fill_and_compact(node: &Node, mount: &Mount, [live, dead]: [u64; 2], words: usize, count: u32) -> (u64, u64) {
+fn fill_and_compact(
+    node: &Node,
+    mount: &Mount,
+    [live, dead]: [u64; 2],
+    words: usize,
+    count: u32,
+) -> (u64, u64) {
     let bytes = |number: u32| number.to_be_bytes().repeat(words);
     let path = |number: u32| {
-        format!("/chunk/{}/{}", if number.is_multiple_of(4) { live } else { dead }, sha256_of(&bytes(number)))
+        format!(
+            "/chunk/{}/{}",
+            if number.is_multiple_of(4) { live } else { dead },
+            sha256_of(&bytes(number))
+        )
     };
     let put = |number: &u32| {
-        http::ask(node.addr(), "PUT", &path(*number), &[], &bytes(*number)).expect("it answers").status == 201
+        http::ask(node.addr(), "PUT", &path(*number), &[], &bytes(*number))
+            .expect("it answers")
+            .status
+            == 201
     };
     let kept: Vec<_> = (0..count).take_while(put).step_by(4).collect();
     let used = || {
@@ -121,12 +149,17 @@ fn fill_and_compact(node: &Node, mount: &Mount, [live, dead]: [u64; 2], words: u
     };
     let before = used();
     node.tools().configure(&[("drop.delay", "1s")]);
-    poll_slowly("the deletes", || (node.metrics()["vsd_chunks"] == kept.len() as f64).then_some(()));
+    poll_slowly("the deletes", || {
+        (node.metrics()["vsd_chunks"] == kept.len() as f64).then_some(())
+    });
     let _ = node.tools().vsctl(&["compact", "start"]).ok();
     let has_ended = |dir: &serde_json::Value| dir["state"] == "idle";
-    poll_slowly("compaction", || node.tools().items(&["compact", "status"]).pop().filter(has_ended));
-    kept.into_iter()
-        .for_each(|number| assert!(http::get(node.addr(), &path(number)).is_some_and(|got| got.body == bytes(number))));
+    poll_slowly("compaction", || {
+        node.tools().items(&["compact", "status"]).pop().filter(has_ended)
+    });
+    kept.into_iter().for_each(|number| {
+        assert!(http::get(node.addr(), &path(number)).is_some_and(|got| got.body == bytes(number)))
+    });
     (before, used())
 }
 

@@ -36,7 +36,10 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
     let tools = node.tools();
     let video = tools.upload(&Clip::Standard.path(), &[]);
     let of_video = items(&node, &["chunk", "ls", &video.id, "--limit", "10000"]);
-    assert!(of_video.len() > 3 && of_video.iter().all(|chunk| chunk["state"] == "stored"), "{of_video:?}");
+    assert!(
+        of_video.len() > 3 && of_video.iter().all(|chunk| chunk["state"] == "stored"),
+        "{of_video:?}"
+    );
     assert_eq!(of_video[0]["segment"], 0, "in play order");
     let all_chunks = items(&node, &["chunk", "ls", "--limit", "10000"]);
     assert!(all_chunks.iter().map(|chunk| chunk["hash"].as_str()).is_sorted(), "sorted by hash");
@@ -45,8 +48,10 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
     assert!(scrubbed.out().contains("all intact"), "{scrubbed}");
 
     let chunk = &of_video[1];
-    let (hash, asset) =
-        (chunk["hash"].as_str().expect("the hash is text"), chunk["asset"].as_u64().expect("the asset is a number"));
+    let (hash, asset) = (
+        chunk["hash"].as_str().expect("the hash is text"),
+        chunk["asset"].as_u64().expect("the asset is a number"),
+    );
     let shown = tools.vsctl(&["chunk", "show", &hash[..8], "-o", "json"]).ok().json();
     assert_eq!((shown["hash"].as_str(), &shown["offset"]), (Some(hash), &chunk["offset"]));
     let path = format!("/chunk/{asset}/{hash}");
@@ -57,7 +62,10 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
     found.fails(8, "VS-E0801");
     assert!(found.out().contains("1 damaged"), "{found}");
     let damaged = items(&node, &["chunk", "ls", "--damaged"]);
-    assert_eq!(damaged.iter().map(|chunk| chunk["hash"].as_str()).collect::<Vec<_>>(), [Some(hash)]);
+    assert_eq!(
+        damaged.iter().map(|chunk| chunk["hash"].as_str()).collect::<Vec<_>>(),
+        [Some(hash)]
+    );
     assert_eq!(items(&node, &["chunk", "ls", &video.id, "--damaged"]).len(), 1);
     let status = scrub(&node);
     assert_eq!(
@@ -65,17 +73,28 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
         (&1.into(), &1.into(), &true.into())
     );
     assert_eq!(status["last"]["chunks"].as_u64(), Some(all_chunks.len() as u64));
-    assert_eq!((metric(&node, "vsd_damaged_chunks"), metric(&node, "vsd_scrub_damaged_total")), (1.0, 1.0));
+    assert_eq!(
+        (metric(&node, "vsd_damaged_chunks"), metric(&node, "vsd_scrub_damaged_total")),
+        (1.0, 1.0)
+    );
     for what in [&hash[..12], &video.id, "--all"] {
         let verified = tools.vsctl(&["chunk", "verify", what, "-o", "json"]);
         verified.fails(8, "VS-E0801");
         let verified = verified.json();
         let verified = verified["items"].as_array().expect("items are a list");
-        assert_eq!(verified.iter().filter(|chunk| chunk["state"] == "damaged").count(), 1, "{what}");
-        assert!(verified.iter().all(|chunk| chunk["state"] == "damaged" || chunk["state"] == "intact"), "{what}");
+        assert_eq!(
+            verified.iter().filter(|chunk| chunk["state"] == "damaged").count(),
+            1,
+            "{what}"
+        );
+        assert!(
+            verified.iter().all(|chunk| chunk["state"] == "damaged" || chunk["state"] == "intact"),
+            "{what}"
+        );
     }
 
-    let answer = http::ask(node.addr(), "PUT", &path, &[("VS-Index", "0")], &bytes).expect("the node answers");
+    let answer = http::ask(node.addr(), "PUT", &path, &[("VS-Index", "0")], &bytes)
+        .expect("the node answers");
     assert_eq!(answer.status, 201, "a damaged chunk does not count as stored");
     assert!(items(&node, &["chunk", "ls", "--damaged"]).is_empty());
     let _ = tools.vsctl(&["chunk", "verify", "--all"]).ok();
@@ -112,14 +131,20 @@ fn chunk_lists_have_pages_and_unknown_names_are_errors() {
     tools.vsctl(&["chunk", "show", "xyz"]).fails(2, "VS-E0201");
     tools.vsctl(&["chunk", "verify", "000000000000"]).fails(5, "VS-E0501");
     tools.vsctl(&["chunk", "verify"]).fails(2, "VS-E0201");
-    assert_eq!(tools.vsctl(&["chunk", "verify", &video.id[..8]]).code, 0, "eight digits of a video's id are enough");
+    assert_eq!(
+        tools.vsctl(&["chunk", "verify", &video.id[..8]]).code,
+        0,
+        "eight digits of a video's id are enough"
+    );
 }
 
 #[test]
 fn a_scrub_is_started_paused_resumed_and_stopped() {
     // 2 MiB take half a minute
     let mut node = Node::start(&["storage.scrub_rate=64KiB/s"]);
-    wait_for("the first scrub, which has nothing to check", || (!scrub(&node)["last"].is_null()).then_some(()));
+    wait_for("the first scrub, which has nothing to check", || {
+        (!scrub(&node)["last"].is_null()).then_some(())
+    });
     let _ = node.tools().upload(&Clip::Heavy.path(), &[]);
     let vsctl = |node: &Node, verb: &str| {
         let output = node.tools().vsctl(&["scrub", verb]).ok();
@@ -135,7 +160,10 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
         count("done_chunks").filter(|done| *done > 0).zip(count("total_chunks"))
     });
     let all_chunks = items(&node, &["chunk", "ls", "--limit", "10000"]).len() as u64;
-    assert!(done_chunks < total && total == all_chunks, "{done_chunks} of {total}, {all_chunks} stored");
+    assert!(
+        done_chunks < total && total == all_chunks,
+        "{done_chunks} of {total}, {all_chunks} stored"
+    );
     let status = scrub(&node);
     assert_eq!(
         (&status["state"], &status["next_at"], &status["damaged"]),
@@ -154,7 +182,10 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
     let _ = node.stop(Signal::SIGTERM);
     node.restart();
     let status = scrub(&node);
-    assert_eq!((&status["state"], &status["began_at"], &status["eta_ms"]), (&"paused".into(), &began, &Value::Null));
+    assert_eq!(
+        (&status["state"], &status["began_at"], &status["eta_ms"]),
+        (&"paused".into(), &began, &Value::Null)
+    );
     assert!(status["done_chunks"].as_u64() >= done, "the progress was kept: {status}");
     assert!(vsctl(&node, "resume").contains("goes on"));
     assert_eq!((&scrub(&node)["state"], &scrub(&node)["began_at"]), (&"running".into(), &began));

@@ -119,7 +119,8 @@ struct PageRow {
     path: String,
 }
 
-static PAGES: Schema = Schema { id: "path", keys: keys::<PageRow>, columns: &[Column::text("path", "PATH")] };
+static PAGES: Schema =
+    Schema { id: "path", keys: keys::<PageRow>, columns: &[Column::text("path", "PATH")] };
 
 /// Writes the manual pages of `vsctl`.
 pub(crate) fn man(args: &ManArgs, vsctl: &Command, app: &App) -> anyhow::Result<Exit> {
@@ -127,13 +128,20 @@ pub(crate) fn man(args: &ManArgs, vsctl: &Command, app: &App) -> anyhow::Result<
     let pages = docs::man_pages(vsctl)?;
     if !app.dry_run {
         docs::write_all(&args.dir, &pages).map_err(|error| {
-            Failure::new(ErrorCode::LocalFile, format!("cannot write to {}", args.dir.display())).because(error)
+            Failure::new(ErrorCode::LocalFile, format!("cannot write to {}", args.dir.display()))
+                .because(error)
         })?;
     }
-    let rows: Vec<_> =
-        pages.iter().map(|(path, _)| PageRow { path: args.dir.join(path).display().to_string() }).collect();
+    let rows: Vec<_> = pages
+        .iter()
+        .map(|(path, _)| PageRow { path: args.dir.join(path).display().to_string() })
+        .collect();
     if app.style.is_plain() && !app.dry_run {
-        app.print_message(&format!("✓ {} pages in {}", rows.len(), sanitize(&args.dir.display().to_string())));
+        app.print_message(&format!(
+            "✓ {} pages in {}",
+            rows.len(),
+            sanitize(&args.dir.display().to_string())
+        ));
     } else {
         output::list(&app.style, &PAGES, &rows, None)?;
     }
@@ -151,8 +159,12 @@ struct VersionRow {
 static VERSION: Schema = Schema { id: "version", keys: keys::<VersionRow>, columns: &[] };
 
 pub(crate) fn version(app: &App) -> anyhow::Result<Exit> {
-    let row =
-        VersionRow { name: "vsctl", version: flags::RELEASE, commit: flags::commit(), date: flags::commit_date() };
+    let row = VersionRow {
+        name: "vsctl",
+        version: flags::RELEASE,
+        commit: flags::commit(),
+        date: flags::commit_date(),
+    };
     output::item(&app.style, &VERSION, &row, |_, _| format!("vsctl {}\n", flags::version()))?;
     Ok(Exit::Ok)
 }

@@ -143,7 +143,9 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     let at = NodeConnection::open(&args.node, app).await?;
     let (mut items, mut page_token) = (Vec::new(), args.page_token.clone().unwrap_or_default());
     // the server may return a short page, because it scans a limited number of chunks at a time
-    while let left @ 1.. = app.list_limit(args.limit).saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX)) {
+    while let left @ 1.. =
+        app.list_limit(args.limit).saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX))
+    {
         let page = v1::ListChunksRequest {
             prefix: String::new(),
             asset: args.asset.map(|asset| asset.0),
@@ -227,7 +229,13 @@ pub(crate) async fn find_by_prefix(
     loop {
         let prefix = prefix.to_ascii_lowercase();
         let asset = asset.map(|asset| asset.0);
-        let request = v1::ListChunksRequest { prefix, asset, damaged: false, limit: PAGE_ITEMS_MAX, page_token };
+        let request = v1::ListChunksRequest {
+            prefix,
+            asset,
+            damaged: false,
+            limit: PAGE_ITEMS_MAX,
+            page_token,
+        };
         let page = app.call_node("ListChunks", at.client.admin().list_chunks(request)).await?;
         found.extend(page.items);
         page_token = page.next_page_token;
@@ -243,17 +251,26 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     let found = find_by_prefix(&args.hash, args.asset, &at, app).await?;
     let chunk = match found.as_slice() {
         [] => {
-            return Err(Failure::new(ErrorCode::NotFound, format!("no chunk `{}` on {}", args.hash, at.node))
-                .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node))
-                .into());
+            return Err(Failure::new(
+                ErrorCode::NotFound,
+                format!("no chunk `{}` on {}", args.hash, at.node),
+            )
+            .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node))
+            .into());
         }
         [chunk] => chunk,
         several => {
-            let mut failure =
-                Failure::new(ErrorCode::Ambiguous, format!("`{}` matches {} chunks", args.hash, several.len()));
-            let line = |chunk: &v1::ChunkInfo| format!("{}  {}", hash_text(&chunk.hash), AssetId(chunk.asset));
+            let mut failure = Failure::new(
+                ErrorCode::Ambiguous,
+                format!("`{}` matches {} chunks", args.hash, several.len()),
+            );
+            let line = |chunk: &v1::ChunkInfo| {
+                format!("{}  {}", hash_text(&chunk.hash), AssetId(chunk.asset))
+            };
             failure.why.extend(several.iter().take(NAMED_MAX).map(line));
-            return Err(failure.hint("type more of the hash, or name the asset: `--asset A`").into());
+            return Err(failure
+                .hint("type more of the hash, or name the asset: `--asset A`")
+                .into());
         }
     };
     output::item(&app.style, &CHUNKS, &ChunkRow::new(chunk, at.node), render_text)?;
@@ -261,7 +278,8 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 fn render_text(chunk: &Value, style: &Style) -> String {
-    let why = chunk["why"].as_str().map_or_else(String::new, |_| format!(": {}", text(chunk, "why")));
+    let why =
+        chunk["why"].as_str().map_or_else(String::new, |_| format!(": {}", text(chunk, "why")));
     let lines = [
         format!("{}  {}{why}", text(chunk, "hash"), text(chunk, "state")),
         format!("  asset       {}", text(chunk, "asset")),
@@ -322,7 +340,10 @@ async fn verify(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
             output::list(&app.style, &CHUNKS, &verified.bad, None)?;
         } else {
             let size = human::bytes(&app.style, verified.intact_bytes);
-            output::write(&format!("✓ {} chunks intact on {}  {size}\n", verified.intact, at.node))?;
+            output::write(&format!(
+                "✓ {} chunks intact on {}  {size}\n",
+                verified.intact, at.node
+            ))?;
         }
     } else {
         output::list(&app.style, &CHUNKS, &verified.rows, None)?;
@@ -332,15 +353,25 @@ async fn verify(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 /// The chunks whose hash starts with `what`, or those of the video with that name.
-async fn resolve_chunks(what: &str, at: &NodeConnection, app: &App) -> Result<Vec<v1::ChunkName>, Failure> {
+async fn resolve_chunks(
+    what: &str,
+    at: &NodeConnection,
+    app: &App,
+) -> Result<Vec<v1::ChunkName>, Failure> {
     if is_hash_prefix(what) {
         let found = find_by_prefix(what, None, at, app).await?;
         if !found.is_empty() {
-            return Ok(found.into_iter().map(|chunk| v1::ChunkName { asset: chunk.asset, hash: chunk.hash }).collect());
+            return Ok(found
+                .into_iter()
+                .map(|chunk| v1::ChunkName { asset: chunk.asset, hash: chunk.hash })
+                .collect());
         }
         if what.len() > PREFIX_MIN {
-            return Err(Failure::new(ErrorCode::NotFound, format!("no chunk `{what}` on {}", at.node))
-                .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node)));
+            return Err(Failure::new(
+                ErrorCode::NotFound,
+                format!("no chunk `{what}` on {}", at.node),
+            )
+            .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node)));
         }
     }
     let (asset, chunks) = chunks_of(what, app).await?;
@@ -355,10 +386,14 @@ async fn verify_all(
 ) -> anyhow::Result<()> {
     let mut page_token = String::new();
     loop {
-        let request = v1::ListChunksRequest { limit: PAGE_ITEMS_MAX, page_token, ..Default::default() };
+        let request =
+            v1::ListChunksRequest { limit: PAGE_ITEMS_MAX, page_token, ..Default::default() };
         let page = app.call_node("ListChunks", at.client.admin().list_chunks(request)).await?;
-        let names: Vec<_> =
-            page.items.into_iter().map(|chunk| v1::ChunkName { asset: chunk.asset, hash: chunk.hash }).collect();
+        let names: Vec<_> = page
+            .items
+            .into_iter()
+            .map(|chunk| v1::ChunkName { asset: chunk.asset, hash: chunk.hash })
+            .collect();
         for some in names.chunks(VERIFY_CHUNKS) {
             verify_some(some.to_vec(), at, verified, app, on_each).await?;
         }
@@ -377,12 +412,16 @@ async fn verify_some(
     on_each: &mut impl FnMut(bool),
 ) -> anyhow::Result<()> {
     let request = v1::VerifyChunksRequest { chunks };
-    let mut answers = app.call_node("VerifyChunks", at.client.admin().verify_chunks(request)).await?;
+    let mut answers =
+        app.call_node("VerifyChunks", at.client.admin().verify_chunks(request)).await?;
     let keep = !app.style.is_for_people();
     loop {
         let message = tokio::time::timeout(app.call_timeout(), answers.message()).await;
-        let slow = |_| Failure::new(ErrorCode::Timeout, format!("{} has stopped answering", at.node));
-        let Some(chunk) = message.map_err(slow)?.map_err(|status| vs_wire::failure_from_status(&status))? else {
+        let slow =
+            |_| Failure::new(ErrorCode::Timeout, format!("{} has stopped answering", at.node));
+        let Some(chunk) =
+            message.map_err(slow)?.map_err(|status| vs_wire::failure_from_status(&status))?
+        else {
             return Ok(());
         };
         on_each(verified.add(&chunk, at.node, keep));
@@ -417,8 +456,12 @@ impl VerifyResult {
         if self.intact == all {
             return Ok(());
         }
-        let counts = [(self.damaged, "damaged"), (self.missing, "missing"), (self.unreadable, "unreadable")];
-        let counts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
+        let counts =
+            [(self.damaged, "damaged"), (self.missing, "missing"), (self.unreadable, "unreadable")];
+        let counts = counts
+            .into_iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| format!("{count} {what}"));
         let what = format!("{} of {all} chunks on {node}", counts.collect::<Vec<_>>().join(", "));
         let mut failure = Failure::new(ErrorCode::Integrity, what);
         let line = |row: &ChunkRow| format!("{}  {}  {}", row.hash, row.asset, row.state);

@@ -34,8 +34,8 @@ use crate::{
         style::{CLEAR, Style},
     },
     tables::cluster::{
-        CLUSTER, MEMBERS, MEMBERSHIPS, MembershipRow, REPLICAS, ReplicaRow, SNAPSHOTS, SnapshotRow, TRANSFERS,
-        TransferRow,
+        CLUSTER, MEMBERS, MEMBERSHIPS, MembershipRow, REPLICAS, ReplicaRow, SNAPSHOTS, SnapshotRow,
+        TRANSFERS, TransferRow,
     },
 };
 
@@ -146,7 +146,9 @@ pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Ex
         ClusterCommand::Explain(args) => explain::run(args, app).await,
         ClusterCommand::Members(MembersArgs {}) => members(app).await,
         ClusterCommand::Transfer(args) => transfer(args, app).await,
-        ClusterCommand::Snapshot(SnapshotArgs { node, save: Some(file) }) => snapshot::save(node, &file, app).await,
+        ClusterCommand::Snapshot(SnapshotArgs { node, save: Some(file) }) => {
+            snapshot::save(node, &file, app).await
+        }
         ClusterCommand::Snapshot(args) => snapshot(args, app).await,
         ClusterCommand::Verify(VerifyArgs {}) => verify(app).await,
         ClusterCommand::Secure(args) => secure::run(args, app).await,
@@ -159,18 +161,24 @@ async fn show(app: &App) -> anyhow::Result<Exit> {
     let answer = app.status().await?;
     app.print_staleness(answer.age_ms);
     let state = answer.cluster.unwrap_or_default();
-    output::item(&app.style, &CLUSTER, &ClusterRow::new(&state), |_, style| render_text(&state, style))?;
+    output::item(&app.style, &CLUSTER, &ClusterRow::new(&state), |_, style| {
+        render_text(&state, style)
+    })?;
     Ok(Exit::Ok)
 }
 
 fn render_text(state: &v1::ClusterState, style: &Style) -> String {
-    let rows: Vec<_> = state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect();
+    let rows: Vec<_> =
+        state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect();
     output::table(style, &MEMBERS, &rows) + &footer(state) + "\n"
 }
 
 fn footer(state: &v1::ClusterState) -> String {
-    let mut words =
-        vec![format!("voters {}", state.voters), format!("quorum {}", state.quorum), fault_tolerance(state)];
+    let mut words = vec![
+        format!("voters {}", state.voters),
+        format!("quorum {}", state.quorum),
+        fault_tolerance(state),
+    ];
     if state.leader.is_none() {
         words.insert(0, "no leader".to_owned());
     }
@@ -262,16 +270,23 @@ async fn members(app: &App) -> anyhow::Result<Exit> {
 
 async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
     TRANSFERS.check(&app.style)?;
-    let request = v1::TransferLeadershipRequest { to: args.node.map(|node| node.0), dry_run: app.dry_run };
-    let transfer = |client: Client, request| async move { client.admin().transfer_leadership(request).await };
+    let request =
+        v1::TransferLeadershipRequest { to: args.node.map(|node| node.0), dry_run: app.dry_run };
+    let transfer =
+        |client: Client, request| async move { client.admin().transfer_leadership(request).await };
     let answer = app.mutate_long_running("TransferLeadership", request, transfer).await?;
     let (from, to, term) = (node_name(answer.from), node_name(answer.to), answer.term);
     output::item(&app.style, &TRANSFERS, &TransferRow::new(&answer), |_, _| {
         match (app.dry_run, answer.from == answer.to) {
             (_, true) => format!("{to} leads already, term {term}\n"),
-            (true, false) if answer.from == 0 => format!("plan: make {to} the leader; there is none now\n"),
+            (true, false) if answer.from == 0 => {
+                format!("plan: make {to} the leader; there is none now\n")
+            }
             (true, false) => format!("plan: transfer leadership from {from} to {to}\n"),
-            (false, false) => format!("✓ {to} is the leader, term {term}, {} ms without a leader\n", answer.took_ms),
+            (false, false) => format!(
+                "✓ {to} is the leader, term {term}, {} ms without a leader\n",
+                answer.took_ms
+            ),
         }
     })?;
     Ok(Exit::Ok)
@@ -279,7 +294,8 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
     SNAPSHOTS.check(&app.style)?;
-    let request = v1::TakeSnapshotRequest { node: args.node.map(|node| node.0), dry_run: app.dry_run };
+    let request =
+        v1::TakeSnapshotRequest { node: args.node.map(|node| node.0), dry_run: app.dry_run };
     let ask = |client: Client, request| async move { client.admin().take_snapshot(request).await };
     let items = app.query_long_running("TakeSnapshot", request, ask).await?.items;
     let names = |failed: bool| {
@@ -294,18 +310,21 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
     output::list(&app.style, &SNAPSHOTS, &rows, None)?;
     match names(true).as_slice() {
         [] => Ok(Exit::Ok),
-        failed => {
-            Err(Failure::new(ErrorCode::Partial, format!("{} of {} nodes made no snapshot", failed.len(), items.len()))
-                .because(failed.join(" "))
-                .into())
-        }
+        failed => Err(Failure::new(
+            ErrorCode::Partial,
+            format!("{} of {} nodes made no snapshot", failed.len(), items.len()),
+        )
+        .because(failed.join(" "))
+        .into()),
     }
 }
 
 async fn verify(app: &App) -> anyhow::Result<Exit> {
     REPLICAS.check(&app.style)?;
-    let ask = |client: Client, request| async move { client.admin().verify_replicas(request).await };
-    let answer = app.query_long_running("VerifyReplicas", v1::VerifyReplicasRequest {}, ask).await?;
+    let ask =
+        |client: Client, request| async move { client.admin().verify_replicas(request).await };
+    let answer =
+        app.query_long_running("VerifyReplicas", v1::VerifyReplicasRequest {}, ask).await?;
     let rows: Vec<_> = answer.items.iter().map(ReplicaRow::new).collect();
     output::list(&app.style, &REPLICAS, &rows, None)?;
     let names = |same: Option<bool>| {
@@ -315,15 +334,21 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
     let (same, different, unknown) = (names(Some(true)), names(Some(false)), names(None));
     let index = answer.index;
     if !different.is_empty() {
-        let failure = Failure::new(ErrorCode::Integrity, format!("{} differ from the leader", different.join(" ")));
+        let failure = Failure::new(
+            ErrorCode::Integrity,
+            format!("{} differ from the leader", different.join(" ")),
+        );
         return Err(failure
             .because(format!("compared at index {index}"))
             .hint("keep its data directory, and start the node with an empty one: `vsd serve --join HOST:PORT`")
             .into());
     }
     if !unknown.is_empty() {
-        let failure = Failure::new(ErrorCode::Partial, format!("{} did not answer", unknown.join(" ")));
-        return Err(failure.because(format!("{} are identical at index {index}", same.join(" "))).into());
+        let failure =
+            Failure::new(ErrorCode::Partial, format!("{} did not answer", unknown.join(" ")));
+        return Err(failure
+            .because(format!("{} are identical at index {index}", same.join(" ")))
+            .into());
     }
     app.print_message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
     Ok(Exit::Ok)
@@ -337,7 +362,8 @@ mod tests {
     use crate::output::{style::test_style, tests::assert_keys};
 
     fn member(id: u64, state: &str) -> v1::Member {
-        let (match_, heartbeat_ms) = if state == "leader" { (0, Some(0)) } else { (18_432, Some(12)) };
+        let (match_, heartbeat_ms) =
+            if state == "leader" { (0, Some(0)) } else { (18_432, Some(12)) };
         v1::Member {
             id,
             addr: format!("10.0.0.1{id}:7400"),
@@ -380,7 +406,8 @@ voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
             footer(&state),
             "no leader · voters 3 · quorum 2 · read-only until a leader is elected · as of 1m15s ago"
         );
-        let keys = "leader term quorum voters members at age_ms elections last_election_ms epoch nodes";
+        let keys =
+            "leader term quorum voters members at age_ms elections last_election_ms epoch nodes";
         assert_keys(&CLUSTER_WATCH, &WatchRow::new(&state), keys);
     }
 }

@@ -128,7 +128,11 @@ static SETTINGS: Schema = Schema {
 static SETTINGS_WITH_ORIGIN: Schema = Schema {
     id: "key",
     keys: || keys_and::<SettingRow>("origin"),
-    columns: &[Column::text("key", "KEY"), Column::text("value", "VALUE"), Column::text("origin", "ORIGIN")],
+    columns: &[
+        Column::text("key", "KEY"),
+        Column::text("value", "VALUE"),
+        Column::text("origin", "ORIGIN"),
+    ],
 };
 
 #[derive(Debug, Default, Serialize)]
@@ -144,12 +148,16 @@ pub(crate) fn run(command: ConfigCommand, app: &App) -> anyhow::Result<Exit> {
         ConfigCommand::View(args) => view(&args, app),
         ConfigCommand::Get(args) => get(&args, app),
         ConfigCommand::Set(args) if args.key == "token" => {
-            Err(Failure::new(ErrorCode::Invalid, "a token is never an argument").hint("vsctl login").into())
+            Err(Failure::new(ErrorCode::Invalid, "a token is never an argument")
+                .hint("vsctl login")
+                .into())
         }
-        ConfigCommand::Set(args) => {
-            change(args.only.as_deref(), app, |file, context| file.set(context, &args.key, &args.value))
+        ConfigCommand::Set(args) => change(args.only.as_deref(), app, |file, context| {
+            file.set(context, &args.key, &args.value)
+        }),
+        ConfigCommand::Unset(args) => {
+            change(args.only.as_deref(), app, |file, context| file.unset(context, &args.key))
         }
-        ConfigCommand::Unset(args) => change(args.only.as_deref(), app, |file, context| file.unset(context, &args.key)),
         ConfigCommand::Path(PathArgs {}) => path(app),
     }
 }
@@ -159,9 +167,12 @@ fn effective_settings(app: &App) -> Vec<SettingRow> {
     let connection = &app.connection;
     let context = match &connection.context {
         Some(context) => SettingRow::new("context", context, context.value.clone()),
-        None => SettingRow { key: "context", value: Value::Null, origin: Some("default".to_owned()) },
+        None => {
+            SettingRow { key: "context", value: Value::Null, origin: Some("default".to_owned()) }
+        }
     };
-    let (endpoints, timeout, color) = (&connection.endpoints, &connection.timeout, &connection.color);
+    let (endpoints, timeout, color) =
+        (&connection.endpoints, &connection.timeout, &connection.color);
     vec![
         context,
         SettingRow::new("endpoints", endpoints, endpoints.value.join(",")),

@@ -55,7 +55,12 @@ impl ConfigFile {
     }
 
     /// Sets a key of the defaults, or of a context.
-    pub(crate) fn set(&mut self, context: Option<&str>, key: &str, text: &str) -> Result<(), Failure> {
+    pub(crate) fn set(
+        &mut self,
+        context: Option<&str>,
+        key: &str,
+        text: &str,
+    ) -> Result<(), Failure> {
         check_key(key)?;
         let item = match key {
             "endpoints" => {
@@ -64,7 +69,9 @@ impl ConfigFile {
             }
             "stale" | "bytes" | "utc" => {
                 let parsed = text.parse::<bool>();
-                value(parsed.map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{key}` is true or false")))?)
+                value(parsed.map_err(|_| {
+                    Failure::new(ErrorCode::Invalid, format!("`{key}` is true or false"))
+                })?)
             }
             _ => value(text),
         };
@@ -81,7 +88,9 @@ impl ConfigFile {
     pub(crate) fn unset(&mut self, context: Option<&str>, key: &str) -> Result<(), Failure> {
         check_key(key)?;
         let table = match context {
-            Some(name) => self.document.get_mut("contexts").and_then(|contexts| contexts.get_mut(name)),
+            Some(name) => {
+                self.document.get_mut("contexts").and_then(|contexts| contexts.get_mut(name))
+            }
             None => self.document.get_mut("defaults"),
         };
         if let Some(table) = table.and_then(Item::as_table_like_mut) {
@@ -90,9 +99,17 @@ impl ConfigFile {
         self.check()
     }
 
-    pub(super) fn set_login(&mut self, context: &str, token: &Token, authority: Hash) -> Result<(), Failure> {
+    pub(super) fn set_login(
+        &mut self,
+        context: &str,
+        token: &Token,
+        authority: Hash,
+    ) -> Result<(), Failure> {
         let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
-        LOGIN_KEYS.iter().zip(values).try_for_each(|(key, value)| self.set(Some(context), key, &value))
+        LOGIN_KEYS
+            .iter()
+            .zip(values)
+            .try_for_each(|(key, value)| self.set(Some(context), key, &value))
     }
 
     pub(super) fn unset_login(&mut self, context: &str) -> Result<(), Failure> {
@@ -110,7 +127,8 @@ impl ConfigFile {
     }
 
     pub(crate) fn remove_context(&mut self, name: &str) {
-        if let Some(contexts) = self.document.get_mut("contexts").and_then(Item::as_table_like_mut) {
+        if let Some(contexts) = self.document.get_mut("contexts").and_then(Item::as_table_like_mut)
+        {
             contexts.remove(name);
         }
     }
@@ -121,8 +139,9 @@ impl ConfigFile {
     }
 
     fn check(&self) -> Result<(), Failure> {
-        let invalid =
-            |failure: Failure| Failure::new(ErrorCode::Invalid, failure.what.rsplit(": ").next().unwrap_or_default());
+        let invalid = |failure: Failure| {
+            Failure::new(ErrorCode::Invalid, failure.what.rsplit(": ").next().unwrap_or_default())
+        };
         self.config().map(|_| ()).map_err(invalid)
     }
 
@@ -133,7 +152,13 @@ impl ConfigFile {
         fs::create_dir_all(folder).map_err(fail)?;
         let temporary = self.path.with_extension(format!("toml.{}", std::process::id()));
         let mut options = fs::OpenOptions::new();
-        let mut file = options.write(true).create(true).truncate(true).mode(0o600).open(&temporary).map_err(fail)?;
+        let mut file = options
+            .write(true)
+            .create(true)
+            .truncate(true)
+            .mode(0o600)
+            .open(&temporary)
+            .map_err(fail)?;
         let written = file.write_all(self.text().as_bytes()).and_then(|()| file.sync_all());
         written.and_then(|()| fs::rename(&temporary, &self.path)).map_err(|error| {
             let _ = fs::remove_file(&temporary);
@@ -155,14 +180,20 @@ fn replace(table: &mut dyn TableLike, key: &str, mut item: Item) {
 }
 
 /// The table with this key, created if it is missing. An `implicit` one has no header of its own.
-fn subtable<'a>(table: &'a mut dyn TableLike, key: &str, implicit: bool) -> Result<&'a mut dyn TableLike, Failure> {
+fn subtable<'a>(
+    table: &'a mut dyn TableLike,
+    key: &str,
+    implicit: bool,
+) -> Result<&'a mut dyn TableLike, Failure> {
     if !table.contains_key(key) {
         let mut fresh = Table::new();
         fresh.set_implicit(implicit);
         table.insert(key, Item::Table(fresh));
     }
     let made = table.get_mut(key).and_then(Item::as_table_like_mut);
-    made.ok_or_else(|| Failure::new(ErrorCode::Config, format!("`{key}` is not a table in the configuration file")))
+    made.ok_or_else(|| {
+        Failure::new(ErrorCode::Config, format!("`{key}` is not a table in the configuration file"))
+    })
 }
 
 fn check_key(key: &str) -> Result<(), Failure> {
@@ -170,7 +201,9 @@ fn check_key(key: &str) -> Result<(), Failure> {
         return Ok(());
     }
     let mut failure = Failure::new(ErrorCode::Invalid, format!("no setting `{key}`"));
-    failure.why.extend(ContextSettings::KEYS.iter().map(|(key, meaning)| format!("{key:<10} {meaning}")));
+    failure
+        .why
+        .extend(ContextSettings::KEYS.iter().map(|(key, meaning)| format!("{key:<10} {meaning}")));
     Err(failure.hint("see what is set: `vsctl config view`"))
 }
 
@@ -203,7 +236,8 @@ mod tests {
 
     #[test]
     fn comments_and_order_survive() {
-        let (_dir, mut file) = file("# mine\ncurrent = \"a\" # this one\n\n[contexts.a]\nendpoints = [\"h:1\"]\n");
+        let (_dir, mut file) =
+            file("# mine\ncurrent = \"a\" # this one\n\n[contexts.a]\nendpoints = [\"h:1\"]\n");
         file.set(Some("b"), "endpoints", "h:2,h:3").unwrap();
         file.set(None, "timeout", "5s").unwrap();
         file.use_context(Some("b"));
@@ -212,14 +246,22 @@ mod tests {
         assert_eq!(file.text(), expected);
         file.unset(None, "timeout").unwrap();
         file.save().unwrap();
-        assert_eq!(fs::read_to_string(&file.path).unwrap(), expected.replace("timeout = \"5s\"\n", ""));
+        assert_eq!(
+            fs::read_to_string(&file.path).unwrap(),
+            expected.replace("timeout = \"5s\"\n", "")
+        );
     }
 
     #[test]
     fn rejects_invalid_settings() {
         let (_dir, mut file) = file("");
-        for (key, text) in [("timeout", "soon"), ("color", "pink"), ("stale", "maybe"), ("endpoints", "x"), ("x", "1")]
-        {
+        for (key, text) in [
+            ("timeout", "soon"),
+            ("color", "pink"),
+            ("stale", "maybe"),
+            ("endpoints", "x"),
+            ("x", "1"),
+        ] {
             assert_eq!(file.set(None, key, text).unwrap_err().code, ErrorCode::Invalid, "{key}");
         }
     }

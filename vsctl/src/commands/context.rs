@@ -130,7 +130,9 @@ static CONTEXTS: Schema = Schema {
     columns: &[
         Column::custom("current", "CURRENT", show_current),
         Column::text("name", "NAME"),
-        Column::custom("endpoints", "ENDPOINTS", |context, _| comma_separated(context, "endpoints")),
+        Column::custom("endpoints", "ENDPOINTS", |context, _| {
+            comma_separated(context, "endpoints")
+        }),
         Column::text("cluster", "CLUSTER").wide(),
         Column::text("authority", "AUTHORITY").wide(),
     ],
@@ -177,8 +179,9 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     let config = file.config()?;
     let (is_first, known) = (config.contexts().is_empty(), config.contexts().get(&args.name));
     let before = known.and_then(|context| context.endpoints.as_deref()).unwrap_or_default();
-    let shares_addr =
-        |addrs: &[String]| args.endpoints.split(',').any(|addr| addrs.iter().any(|known| known == addr.trim()));
+    let shares_addr = |addrs: &[String]| {
+        args.endpoints.split(',').any(|addr| addrs.iter().any(|known| known == addr.trim()))
+    };
     // with other nodes altogether, another cluster may be meant
     if !shares_addr(before) {
         if let Some(cluster) = known.and_then(|context| context.cluster) {
@@ -191,8 +194,12 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     }
     // a new name for the nodes of the current context keeps its log-in
     let current = config.current_name().and_then(|name| config.contexts().get(name));
-    let current = current.filter(|current| before.is_empty() && current.endpoints.as_deref().is_some_and(shares_addr));
-    if let Some((token, authority)) = current.and_then(|current| current.token.zip(current.authority)) {
+    let current = current.filter(|current| {
+        before.is_empty() && current.endpoints.as_deref().is_some_and(shares_addr)
+    });
+    if let Some((token, authority)) =
+        current.and_then(|current| current.token.zip(current.authority))
+    {
         file.set_login(&args.name, &token, authority)?;
     }
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
@@ -222,8 +229,11 @@ fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn accept(app: &App) -> anyhow::Result<Exit> {
     let Origin::Context(name) = &app.connection.endpoints.origin else {
-        let failure = Failure::new(ErrorCode::Invalid, "the endpoints in use are not those of a context");
-        return Err(failure.hint("name one, without --endpoint: `vsctl context accept --context NAME`").into());
+        let failure =
+            Failure::new(ErrorCode::Invalid, "the endpoints in use are not those of a context");
+        return Err(failure
+            .hint("name one, without --endpoint: `vsctl context accept --context NAME`")
+            .into());
     };
     let (file, cluster) = match app.connection.authority() {
         Some(_) => with_answering_authority(name, app).await?,
@@ -241,7 +251,8 @@ pub(crate) async fn pin_on_first_use(app: &App) {
     if app.connection.pinned_cluster().is_none()
         && app.cluster().has_connected()
         && !app.dry_run
-        && let Err(failure) = with_answering_cluster(name, app).await.and_then(|(file, _)| file.save())
+        && let Err(failure) =
+            with_answering_cluster(name, app).await.and_then(|(file, _)| file.save())
     {
         tracing::info!(%failure, "cannot note the cluster in the context");
     }
@@ -255,10 +266,17 @@ async fn with_answering_cluster(context: &str, app: &App) -> Result<(ConfigFile,
 }
 
 /// The token stays if the cluster knows it.
-async fn with_answering_authority(context: &str, app: &App) -> Result<(ConfigFile, String), Failure> {
+async fn with_answering_authority(
+    context: &str,
+    app: &App,
+) -> Result<(ConfigFile, String), Failure> {
     let authority = match confirm_authority(&app.connection.endpoints.value, app).await {
         Err(failure) if failure.code == ErrorCode::Untrusted => {
-            app.confirm(&format!("{}: forget the token, and go on without encryption?", failure.what)).await?;
+            app.confirm(&format!(
+                "{}: forget the token, and go on without encryption?",
+                failure.what
+            ))
+            .await?;
             let (mut file, cluster) = with_answering_cluster(context, app).await?;
             ["authority", "token"].iter().try_for_each(|key| file.unset(Some(context), key))?;
             return Ok((file, cluster));
@@ -267,7 +285,8 @@ async fn with_answering_authority(context: &str, app: &App) -> Result<(ConfigFil
     };
     let mut file = ConfigFile::open()?;
     file.set(Some(context), "authority", &authority.to_string())?;
-    Credentials::of_client(authority, app.connection.token().filter(|_| !app.dry_run).as_ref()).install();
+    Credentials::of_client(authority, app.connection.token().filter(|_| !app.dry_run).as_ref())
+        .install();
     match identity(app).await {
         Ok(identity) => file.set(Some(context), "cluster", &identity.cluster_id)?,
         Err(failure) if failure.code == ErrorCode::Unauthenticated => {

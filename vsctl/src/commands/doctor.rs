@@ -72,7 +72,8 @@ static CHECKS: Schema = Schema {
 pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Result<Exit> {
     CHECKS.check(&app.style)?;
     let request = v1::CheckRequest { fix: fix && !app.dry_run };
-    let check = |client: Client, request| async move { client.operations().check_cluster(request).await };
+    let check =
+        |client: Client, request| async move { client.operations().check_cluster(request).await };
     let mut rows: Vec<_> = app
         .query("CheckCluster", request, check)
         .await?
@@ -82,7 +83,9 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
         .collect();
     let nodes = fetch_nodes(app).await?;
     let each = nodes.iter().filter(|node| node.state != "out").map(async |node| {
-        let checks = check_node(node, request).await.unwrap_or_else(|failure| vec![not_checked(node, &failure)]);
+        let checks = check_node(node, request)
+            .await
+            .unwrap_or_else(|failure| vec![not_checked(node, &failure)]);
         checks.into_iter().map(|check| CheckRow::new(check, Some(node.id)))
     });
     rows.extend(join_all(each).await.into_iter().flatten());
@@ -96,10 +99,18 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
 
 fn finding(name: &str, status: &str, detail: String, remedy: &str) -> v1::Check {
     let remedy = if status == "ok" { "" } else { remedy };
-    v1::Check { name: name.to_owned(), status: status.to_owned(), detail, remedy: remedy.to_owned() }
+    v1::Check {
+        name: name.to_owned(),
+        status: status.to_owned(),
+        detail,
+        remedy: remedy.to_owned(),
+    }
 }
 
-async fn check_node(node: &v1::NodeInfo, request: v1::CheckRequest) -> Result<Vec<v1::Check>, Failure> {
+async fn check_node(
+    node: &v1::NodeInfo,
+    request: v1::CheckRequest,
+) -> Result<Vec<v1::Check>, Failure> {
     let client = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await?;
     let answer = call(NODE_TIMEOUT, client.operations().check_node(request)).await?;
     let off_ms = now_ms().abs_diff(answer.now_ms);
@@ -123,9 +134,12 @@ async fn check_node(node: &v1::NodeInfo, request: v1::CheckRequest) -> Result<Ve
 
 fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
     match failure.code {
-        ErrorCode::NotSupported => {
-            finding("reachable", "warning", "its vsd has no checks".to_owned(), "vsctl cluster upgrade status")
-        }
+        ErrorCode::NotSupported => finding(
+            "reachable",
+            "warning",
+            "its vsd has no checks".to_owned(),
+            "vsctl cluster upgrade status",
+        ),
         _ => finding(
             "reachable",
             "failed",
@@ -138,9 +152,9 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
 fn render_text(rows: &[CheckRow], app: &App) -> String {
     let mut text = String::new();
     for status in ["failed", "warning", "ok"] {
-        for row in
-            rows.iter().filter(|row| row.status == status && (status != "ok" || row.detail.starts_with("fixed:")))
-        {
+        for row in rows.iter().filter(|row| {
+            row.status == status && (status != "ok" || row.detail.starts_with("fixed:"))
+        }) {
             let place = format!("{} {}", row.node.as_deref().unwrap_or("cluster"), row.check);
             text += &format!(
                 "{}{}{place}: {}\n",
@@ -148,7 +162,11 @@ fn render_text(rows: &[CheckRow], app: &App) -> String {
                 " ".repeat(9 - status.len()),
                 sanitize(&row.detail)
             );
-            text.extend(row.remedy.iter().map(|remedy| format!("{:9}→ {}\n", "", sanitize(&complete_hint(remedy)))));
+            text.extend(
+                row.remedy
+                    .iter()
+                    .map(|remedy| format!("{:9}→ {}\n", "", sanitize(&complete_hint(remedy)))),
+            );
         }
     }
     let count = |status: &str| rows.iter().filter(|row| row.status == status).count();

@@ -48,8 +48,11 @@ pub(super) async fn run(args: ExplainArgs, app: &App) -> anyhow::Result<Exit> {
 
 fn explain(row: &VotersRow) -> String {
     let VotersRow { voters, quorum, survives_failed, byzantine_protocol_survives_lying, .. } = row;
-    let even =
-        if voters % 2 == 0 { "\n         One voter fewer survives as much, and cannot split in halves." } else { "" };
+    let even = if voters % 2 == 0 {
+        "\n         One voter fewer survives as much, and cannot split in halves."
+    } else {
+        ""
+    };
     format!(
         "\
 With {}, {survives_failed} may fail at a time.

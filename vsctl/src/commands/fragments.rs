@@ -39,15 +39,24 @@ pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<
     FRAGMENTS.check(&app.style)?;
     let video = app.resolve_video(video).await?;
     let manifest = app.load_manifest(&video).await?;
-    let track = manifest.track(track).filter(|track| track.kind.is_audio_or_video()).ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
-            .hint(format!("list the tracks: `vsctl show {}`", manifest.id))
-    })?;
+    let track =
+        manifest.track(track).filter(|track| track.kind.is_audio_or_video()).ok_or_else(|| {
+            Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
+                .hint(format!("list the tracks: `vsctl show {}`", manifest.id))
+        })?;
     let mut rows = Vec::new();
     for page in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
-        let request = v1::GetFragmentsRequest { asset: manifest.asset.0, track: track.name.clone(), page };
-        let get = |client: Client, request| async move { client.meta().get_fragments(request).await };
-        rows.extend(app.query("GetFragments", request, get).await?.fragments.into_iter().map(FragmentRow::new));
+        let request =
+            v1::GetFragmentsRequest { asset: manifest.asset.0, track: track.name.clone(), page };
+        let get =
+            |client: Client, request| async move { client.meta().get_fragments(request).await };
+        rows.extend(
+            app.query("GetFragments", request, get)
+                .await?
+                .fragments
+                .into_iter()
+                .map(FragmentRow::new),
+        );
     }
     output::list(&app.style, &FRAGMENTS, &rows, None)?;
     Ok(Exit::Ok)

@@ -186,7 +186,11 @@ pub(crate) async fn run(command: JobCommand, app: &App) -> anyhow::Result<Exit> 
 pub(crate) async fn fetch_jobs(app: &App) -> Result<Vec<v1::Job>, Failure> {
     let (mut jobs, mut page_token) = (Vec::new(), String::new());
     loop {
-        let request = v1::ListJobsRequest { consistency: app.consistency(), limit: PAGE_ITEMS_MAX, page_token };
+        let request = v1::ListJobsRequest {
+            consistency: app.consistency(),
+            limit: PAGE_ITEMS_MAX,
+            page_token,
+        };
         let list = |client: Client, request| async move { client.admin().list_jobs(request).await };
         let page = app.query("ListJobs", request, list).await?;
         app.print_staleness(page.age_ms.filter(|_| jobs.is_empty()));
@@ -200,7 +204,8 @@ pub(crate) async fn fetch_jobs(app: &App) -> Result<Vec<v1::Job>, Failure> {
 
 async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     let jobs = fetch_jobs(app).await?;
-    let rows: Vec<_> = jobs.iter().filter(|job| args.all || !is_finished(job)).map(JobRow::new).collect();
+    let rows: Vec<_> =
+        jobs.iter().filter(|job| args.all || !is_finished(job)).map(JobRow::new).collect();
     output::list(&app.style, &JOBS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
         app.print_message("no unfinished jobs");
@@ -216,7 +221,13 @@ async fn show(job: JobId, app: &App) -> anyhow::Result<Exit> {
 fn render_text(job: &Value, style: &Style) -> String {
     let (done, total) = (number(job, "chunks_done"), number(job, "chunks_total"));
     let mut lines = vec![
-        format!("{}  {}  {}  {}", text(job, "id"), text(job, "kind"), text(job, "state"), text(job, "what")),
+        format!(
+            "{}  {}  {}  {}",
+            text(job, "id"),
+            text(job, "kind"),
+            text(job, "state"),
+            text(job, "what")
+        ),
         format!("  progress  {}, {done}/{total} chunks", show_progress(job, style)),
         format!("  began     {}", human::when_of(job, "began_at", style)),
     ];
@@ -227,7 +238,8 @@ fn render_text(job: &Value, style: &Style) -> String {
     if job["after"].is_string() {
         lines.push(format!("  after     {}", text(job, "after")));
     }
-    let (key, label) = if job["ended_at"].is_string() { ("ended_at", "ended") } else { ("updated_at", "as of") };
+    let (key, label) =
+        if job["ended_at"].is_string() { ("ended_at", "ended") } else { ("updated_at", "as of") };
     lines.push(format!("  {label:<9} {}", human::when_of(job, key, style)));
     lines.join("\n") + "\n"
 }
@@ -249,8 +261,12 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
     let ask = |client: Client, request| async move { client.admin().control_job(request).await };
     let job = app.mutate("ControlJob", request, ask).await?;
     let (plan, done) = match action {
-        JobAction::Pause => ("pause", format!("{id} is paused\n  resume it: vsctl job resume {id}")),
-        JobAction::Cancel => ("cancel", format!("{id} is cancelled\n  restart it: vsctl job retry {id}")),
+        JobAction::Pause => {
+            ("pause", format!("{id} is paused\n  resume it: vsctl job resume {id}"))
+        }
+        JobAction::Cancel => {
+            ("cancel", format!("{id} is cancelled\n  restart it: vsctl job retry {id}"))
+        }
         JobAction::Retry => {
             let new = JobId(job.id);
             ("restart", format!("{id} is restarted as {new}\n  watch it: vsctl job watch {new}"))
@@ -267,7 +283,10 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(crate) async fn fetch_job(job: JobId, app: &App) -> Result<v1::Job, Failure> {
     let request = v1::GetJobRequest { job: job.0, consistency: app.consistency() };
-    app.query("GetJob", request, |client: Client, request| async move { client.admin().get_job(request).await }).await
+    app.query("GetJob", request, |client: Client, request| async move {
+        client.admin().get_job(request).await
+    })
+    .await
 }
 
 pub(crate) fn is_finished(job: &v1::Job) -> bool {
@@ -281,9 +300,21 @@ pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failur
     let task = reporter.task(&id.to_string());
     let job = loop {
         let job = fetch_job(id, app).await?;
-        task.start_stage("running", &format!("{id} {}", job.kind), job.bytes_done, job.bytes_total, "bytes");
+        task.start_stage(
+            "running",
+            &format!("{id} {}", job.kind),
+            job.bytes_done,
+            job.bytes_total,
+            "bytes",
+        );
         let last = job.log.last().map(|line| &line.text);
-        update_progress(&task, (job.bytes_done, job.bytes_total), job.bytes_per_s, job.eta_ms, last);
+        update_progress(
+            &task,
+            (job.bytes_done, job.bytes_total),
+            job.bytes_per_s,
+            job.eta_ms,
+            last,
+        );
         if is_finished(&job) || job.state == "paused" {
             break job;
         }
@@ -313,14 +344,19 @@ pub(crate) fn update_progress(
 /// The exit code of a command that has waited for a job.
 pub(crate) fn exit_code(job: &v1::Job, app: &App) -> Result<Exit, Failure> {
     let id = JobId(job.id);
-    let conflict =
-        |hint: &str| Failure::new(ErrorCode::Conflict, format!("{id} is {}", job.state)).hint(format!("{hint} {id}`"));
+    let conflict = |hint: &str| {
+        Failure::new(ErrorCode::Conflict, format!("{id} is {}", job.state))
+            .hint(format!("{hint} {id}`"))
+    };
     match job.state.as_str() {
         "done" => Ok(Exit::Ok),
         "paused" => Err(conflict("resume it: `vsctl job resume")),
         "cancelled" => Err(conflict("restart it: `vsctl job retry")),
         _ => {
-            app.print_message(&format!("{id} failed: {}\n  see its events: vsctl job logs {id}", sanitize(&job.what)));
+            app.print_message(&format!(
+                "{id} failed: {}\n  see its events: vsctl job logs {id}",
+                sanitize(&job.what)
+            ));
             Ok(Exit::Failed)
         }
     }

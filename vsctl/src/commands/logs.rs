@@ -100,8 +100,16 @@ impl LineRow {
                 " ".repeat(5_usize.saturating_sub(self.kind.len()))
             )
         });
-        let fields: String = self.fields.iter().map(|(key, value)| format!("  {key}={}", shell_quote(value))).collect();
-        format!("{at} {}{}\n", origin.unwrap_or_default(), sanitize(&format!("{}{fields}", self.message)))
+        let fields: String = self
+            .fields
+            .iter()
+            .map(|(key, value)| format!("  {key}={}", shell_quote(value)))
+            .collect();
+        format!(
+            "{at} {}{}\n",
+            origin.unwrap_or_default(),
+            sanitize(&format!("{}{fields}", self.message))
+        )
     }
 }
 
@@ -115,13 +123,21 @@ struct Source {
 
 impl Source {
     fn log_of(node: &v1::NodeInfo, after: Option<u64>) -> Self {
-        Self { node: Some(node.id), client: FailoverClient::new(vec![node.addr.clone()]), after, is_silent: false }
+        Self {
+            node: Some(node.id),
+            client: FailoverClient::new(vec![node.addr.clone()]),
+            after,
+            is_silent: false,
+        }
     }
 
     async fn next(&mut self, first_lines: u32, timeout: Duration) -> Result<Vec<LineRow>, Failure> {
         let (node, request) = (
             self.node,
-            v1::TailRequest { after: self.after, limit: self.after.map_or(first_lines, |_| PAGE_ITEMS_MAX) },
+            v1::TailRequest {
+                after: self.after,
+                limit: self.after.map_or(first_lines, |_| PAGE_ITEMS_MAX),
+            },
         );
         let list = |client: Client, request| async move {
             if node.is_some() {
@@ -151,7 +167,8 @@ fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
 }
 
 pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
-    let source = Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
+    let source =
+        Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
     tail(vec![source], stream::pending(), &args.tail, app.call_timeout(), app).await
 }
 
@@ -164,11 +181,19 @@ pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
     let members = stream::repeat(()).filter_map(|()| async {
         tokio::time::sleep(MEMBERS_INTERVAL).await;
         let mut nodes = fetch_nodes(app).await.ok()?;
-        nodes.retain(|node| args.node.is_none_or(|wanted| wanted.0 == node.id && node.state != "out"));
+        nodes.retain(|node| {
+            args.node.is_none_or(|wanted| wanted.0 == node.id && node.state != "out")
+        });
         Some(nodes)
     });
-    tail(nodes.into_iter().map(|node| Source::log_of(node, None)).collect(), members, &args.tail, PING_TIMEOUT, app)
-        .await
+    tail(
+        nodes.into_iter().map(|node| Source::log_of(node, None)).collect(),
+        members,
+        &args.tail,
+        PING_TIMEOUT,
+        app,
+    )
+    .await
 }
 
 async fn tail(
@@ -186,7 +211,8 @@ async fn tail(
     }
     let (mut is_first, mut members) = (true, pin!(members));
     loop {
-        let answers = join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
+        let answers =
+            join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
         let (mut rows, is_hopeless) = (Vec::new(), is_first && answers.iter().all(Result::is_err));
         for (source, answer) in sources.iter_mut().zip(answers) {
             let was_silent = std::mem::replace(&mut source.is_silent, answer.is_err());
@@ -206,7 +232,8 @@ async fn tail(
         if sources.len() > 1 {
             rows.sort_by_key(|row| row.at_ms);
         }
-        let rows = &rows[if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 }..];
+        let rows =
+            &rows[if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 }..];
         match () {
             () if app.style.is_for_people() && app.style.columns.is_empty() => {
                 output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))
@@ -215,7 +242,11 @@ async fn tail(
             () => output::append(&app.style, &LINES, rows),
         }?;
         if !args.follow {
-            return Ok(if sources.iter().any(|source| source.is_silent) { Exit::Partial } else { Exit::Ok });
+            return Ok(if sources.iter().any(|source| source.is_silent) {
+                Exit::Partial
+            } else {
+                Exit::Ok
+            });
         }
         is_first = false;
         if let Ok(Some(nodes)) = tokio::time::timeout(POLL_INTERVAL, members.next()).await {

@@ -99,7 +99,8 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
         output::list(&app.style, &VIDEOS, &listed.items, next.as_deref())?;
     }
     app.print_next_page(next.as_deref());
-    if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty() {
+    if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
+    {
         app.print_message(match args.words.is_empty() {
             true => "no videos yet; upload one: `vsctl upload FILE`",
             false => "no video has all these words",
@@ -129,15 +130,27 @@ async fn watch(query: &Query, app: &App) -> anyhow::Result<Exit> {
         } else if !changed.is_empty() && !redraw {
             output::append(&app.style, &VIDEOS, &changed)?;
         }
-        known =
-            Some(items.into_iter().map(|item| (item["id"].as_str().unwrap_or_default().to_owned(), item)).collect());
+        known = Some(
+            items
+                .into_iter()
+                .map(|item| (item["id"].as_str().unwrap_or_default().to_owned(), item))
+                .collect(),
+        );
         tokio::time::sleep(WATCH_INTERVAL).await;
     }
 }
 
-async fn fetch_page(request: v1::ListVideosRequest, app: &App) -> Result<v1::ListVideosResponse, Failure> {
+async fn fetch_page(
+    request: v1::ListVideosRequest,
+    app: &App,
+) -> Result<v1::ListVideosResponse, Failure> {
     let list = |client: Client, request| async move { client.meta().list_videos(request).await };
-    app.query("ListVideos", v1::ListVideosRequest { consistency: app.consistency(), ..request }, list).await
+    app.query(
+        "ListVideos",
+        v1::ListVideosRequest { consistency: app.consistency(), ..request },
+        list,
+    )
+    .await
 }
 
 /// Every video that matches, newest first.

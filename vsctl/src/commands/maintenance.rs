@@ -147,7 +147,9 @@ pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Ex
     const JOB: MaintenanceJob = MaintenanceJob::Scrub;
     match command {
         ScrubCommand::Status(node) => status(JOB, &node, app).await,
-        ScrubCommand::Start(args) if args.wait && !app.dry_run => scrub_and_wait(&args.node, app).await,
+        ScrubCommand::Start(args) if args.wait && !app.dry_run => {
+            scrub_and_wait(&args.node, app).await
+        }
         ScrubCommand::Start(args) => control(JOB, CareAction::Start, None, &args.node, app).await,
         ScrubCommand::Pause(node) => control(JOB, CareAction::Pause, None, &node, app).await,
         ScrubCommand::Resume(node) => control(JOB, CareAction::Resume, None, &node, app).await,
@@ -159,7 +161,9 @@ pub(crate) async fn compact(command: CompactCommand, app: &App) -> anyhow::Resul
     const JOB: MaintenanceJob = MaintenanceJob::Compact;
     match command {
         CompactCommand::Status(node) => status(JOB, &node, app).await,
-        CompactCommand::Start(args) => control(JOB, CareAction::Start, args.garbage_percent, &args.node, app).await,
+        CompactCommand::Start(args) => {
+            control(JOB, CareAction::Start, args.garbage_percent, &args.node, app).await
+        }
         CompactCommand::Pause(node) => control(JOB, CareAction::Pause, None, &node, app).await,
         CompactCommand::Resume(node) => control(JOB, CareAction::Resume, None, &node, app).await,
         CompactCommand::Stop(node) => control(JOB, CareAction::Stop, None, &node, app).await,
@@ -235,7 +239,9 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
                 rows.extend(job.rows(&items, node));
                 for status in &items {
                     let dir = DirId(status.dir);
-                    notes.extend(status.notes.iter().map(|note| format!("{node} {dir}: {}", sanitize(note))));
+                    notes.extend(
+                        status.notes.iter().map(|note| format!("{node} {dir}: {}", sanitize(note))),
+                    );
                 }
             }
             Err(failure) if node.node.is_some() => return Err(failure.into()),
@@ -252,7 +258,11 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
     Ok(exit)
 }
 
-async fn fetch_status(job: MaintenanceJob, at: &NodeConnection, app: &App) -> Result<Vec<v1::CareStatus>, Failure> {
+async fn fetch_status(
+    job: MaintenanceJob,
+    at: &NodeConnection,
+    app: &App,
+) -> Result<Vec<v1::CareStatus>, Failure> {
     let request = v1::GetCareRequest { job: job.to_proto().into() };
     Ok(app.call_node("GetCare", at.client.admin().get_care(request)).await?.items)
 }
@@ -268,7 +278,8 @@ async fn control(
     job.schema().check(&app.style)?;
     let at = NodeConnection::open(node, app).await?;
     let items = send_action(job, action, garbage_percent, &at, app).await?;
-    let is_compaction_plan = app.dry_run && (job, action) == (MaintenanceJob::Compact, CareAction::Start);
+    let is_compaction_plan =
+        app.dry_run && (job, action) == (MaintenanceJob::Compact, CareAction::Start);
     if !app.style.is_for_people() && !is_compaction_plan {
         output::list(&app.style, job.schema(), &job.rows(&items, at.node), None)?;
     }
@@ -301,10 +312,14 @@ fn action_message(job: MaintenanceJob, action: CareAction, changed: bool, node: 
     let (noun, command) = (job.noun(), job.command_name());
     match (action, changed) {
         (CareAction::Start, true) => {
-            format!("✓ the {noun} of {node} has started\n  watch it: vsctl {command} status --node {node}")
+            format!(
+                "✓ the {noun} of {node} has started\n  watch it: vsctl {command} status --node {node}"
+            )
         }
         (CareAction::Start, false) => {
-            format!("the {noun} of {node} runs already\n  watch it: vsctl {command} status --node {node}")
+            format!(
+                "the {noun} of {node} runs already\n  watch it: vsctl {command} status --node {node}"
+            )
         }
         (CareAction::Pause, true) => format!(
             "✓ the {noun} of {node} is paused, also after restarts\n  resume it: vsctl {command} resume --node {node}"
@@ -331,7 +346,8 @@ fn print_dry_run(
     match (job, action) {
         (MaintenanceJob::Scrub, CareAction::Start) => {
             for status in &answer.items {
-                let (chunks, size) = (status.chunks_total, human::bytes(&app.style, status.bytes_total));
+                let (chunks, size) =
+                    (status.chunks_total, human::bytes(&app.style, status.bytes_total));
                 let (dir, rate) = (DirId(status.dir), status.bytes_per_s_max);
                 let seconds = Duration::from_secs(status.bytes_total.div_ceil(rate.max(1)));
                 let about = human_duration(seconds);
@@ -342,14 +358,18 @@ fn print_dry_run(
             }
         }
         (MaintenanceJob::Compact, CareAction::Start) => {
-            let rows: Vec<_> = answer.plan.iter().map(|plan| CompactionCandidateRow::new(plan, node)).collect();
+            let rows: Vec<_> =
+                answer.plan.iter().map(|plan| CompactionCandidateRow::new(plan, node)).collect();
             if !app.style.is_for_people() {
                 return output::list(&app.style, &COMPACTION_CANDIDATES, &rows, None);
             }
             for plan in &answer.plan {
-                let [moved, freed] = [plan.move_bytes, plan.free_bytes].map(|bytes| human::bytes(&app.style, bytes));
+                let [moved, freed] =
+                    [plan.move_bytes, plan.free_bytes].map(|bytes| human::bytes(&app.style, bytes));
                 let (dir, superblock) = (DirId(plan.dir), plan.superblock);
-                app.print_plan(&format!("plan: superblock {superblock} of {node} {dir}: move {moved}, free {freed}"));
+                app.print_plan(&format!(
+                    "plan: superblock {superblock} of {node} {dir}: move {moved}, free {freed}"
+                ));
             }
             if answer.plan.is_empty() {
                 app.print_plan(&format!("plan: no superblock of {node} has enough garbage"));
@@ -374,13 +394,21 @@ async fn wait_until_done(
     app: &App,
 ) -> anyhow::Result<Vec<v1::CareStatus>> {
     let node = at.node;
-    app.set_interrupt_message(Some(format!("interrupted; the scrub goes on: vsctl scrub status --node {node}")));
+    app.set_interrupt_message(Some(format!(
+        "interrupted; the scrub goes on: vsctl scrub status --node {node}"
+    )));
     let reporter = app.progress_reporter();
     let tasks: Vec<ProgressTask> = started
         .iter()
         .map(|status| {
             let task = reporter.task(&format!("{node} {}", DirId(status.dir)));
-            task.start_stage("checking", &format!("{node} {}", DirId(status.dir)), 0, status.bytes_total, "bytes");
+            task.start_stage(
+                "checking",
+                &format!("{node} {}", DirId(status.dir)),
+                0,
+                status.bytes_total,
+                "bytes",
+            );
             task
         })
         .collect();
@@ -389,9 +417,12 @@ async fn wait_until_done(
         let mut running = 0;
         for ((status, task), before) in items.iter().zip(&tasks).zip(started) {
             if status.state() == CareState::Paused {
-                return Err(Failure::new(ErrorCode::Conflict, format!("the scrub of {node} was paused"))
-                    .hint(format!("resume it: `vsctl scrub resume --node {node}`"))
-                    .into());
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    format!("the scrub of {node} was paused"),
+                )
+                .hint(format!("resume it: `vsctl scrub resume --node {node}`"))
+                .into());
             }
             if is_same_run(status, before) {
                 running += 1;
@@ -428,7 +459,9 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
     let items = wait_until_done(&at, &started, app).await?;
     let damaged: u64 = items.iter().filter_map(|status| Some(status.last.as_ref()?.damaged)).sum();
     if app.style.is_for_people() {
-        output::write(&items.iter().map(|status| scrub_summary(status, at.node, app)).collect::<String>())?;
+        output::write(
+            &items.iter().map(|status| scrub_summary(status, at.node, app)).collect::<String>(),
+        )?;
     } else {
         output::list(&app.style, JOB.schema(), &JOB.rows(&items, at.node), None)?;
     }
@@ -436,11 +469,18 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
         return Ok(Exit::Ok);
     }
     let left: u64 = items.iter().map(|status| status.damaged).sum();
-    let failure = Failure::new(ErrorCode::Integrity, format!("{damaged} damaged chunks on {}", at.node))
-        .because(format!("{} repaired from other replicas so far, {left} left", damaged.saturating_sub(left)));
+    let failure =
+        Failure::new(ErrorCode::Integrity, format!("{damaged} damaged chunks on {}", at.node))
+            .because(format!(
+                "{} repaired from other replicas so far, {left} left",
+                damaged.saturating_sub(left)
+            ));
     let hint = match left {
         0 => "nothing is lost; watch that disk".to_owned(),
-        _ => format!("list those that repair has not replaced by now: `vsctl chunk ls --damaged --node {}`", at.node),
+        _ => format!(
+            "list those that repair has not replaced by now: `vsctl chunk ls --damaged --node {}`",
+            at.node
+        ),
     };
     Err(failure.hint(hint).into())
 }
@@ -448,7 +488,8 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
 /// `✓ n1 d1: 428 chunks checked, all intact  1.3 GiB  12s`.
 fn scrub_summary(status: &v1::CareStatus, node: NodeId, app: &App) -> String {
     let last = status.last.unwrap_or_default();
-    let (dir, chunks, size) = (DirId(status.dir), last.chunks, human::bytes(&app.style, last.bytes));
+    let (dir, chunks, size) =
+        (DirId(status.dir), last.chunks, human::bytes(&app.style, last.bytes));
     let took_ms = last.ended_at_ms.unwrap_or(last.began_at_ms).saturating_sub(last.began_at_ms);
     let took = human_duration(Duration::from_millis(took_ms));
     let (mark, damaged) = match last.damaged {

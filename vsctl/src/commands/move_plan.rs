@@ -19,7 +19,9 @@ use crate::{
         human::{self, group_digits},
         style::Style,
     },
-    tables::plan::{PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow, planned_virtual_nodes},
+    tables::plan::{
+        PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow, planned_virtual_nodes,
+    },
 };
 
 /// Changes of nodes, and what they would move.
@@ -34,7 +36,8 @@ pub(crate) struct RebalancePlan {
 impl RebalancePlan {
     pub(crate) async fn fetch(changes: Vec<NodeChange>, app: &App) -> Result<Self, Failure> {
         let request = v1::PlanLayoutRequest { changes: changes.clone() };
-        let plan = |client: Client, request| async move { client.admin().plan_layout(request).await };
+        let plan =
+            |client: Client, request| async move { client.admin().plan_layout(request).await };
         let answer = app.query_long_running("PlanLayout", request, plan).await?;
         Ok(Self { changes, adds: false, answer })
     }
@@ -46,7 +49,11 @@ impl RebalancePlan {
 
     /// The plan for changing the desired state of one node.
     pub(crate) async fn for_node(node: NodeId, wish: NodeWish, app: &App) -> Result<Self, Failure> {
-        Self::fetch(vec![NodeChange { node: node.0, wish: wish.into(), ..NodeChange::default() }], app).await
+        Self::fetch(
+            vec![NodeChange { node: node.0, wish: wish.into(), ..NodeChange::default() }],
+            app,
+        )
+        .await
     }
 
     /// The changes in words: `+n6 (150 virtual nodes, weight 1.0)`.
@@ -66,7 +73,12 @@ impl RebalancePlan {
     pub(crate) fn summary(&self, style: &Style) -> String {
         match self.answer.chunks {
             0 => format!("plan: {} → nothing moves", self.describe_changes()),
-            _ => format!("plan: {} → {} move{}", self.describe_changes(), self.data_to_move(style), self.others()),
+            _ => format!(
+                "plan: {} → {} move{}",
+                self.describe_changes(),
+                self.data_to_move(style),
+                self.others()
+            ),
         }
     }
 
@@ -75,14 +87,21 @@ impl RebalancePlan {
         if self.answer.chunks == 0 {
             return "nothing".to_owned();
         }
-        format!("{} chunks, {}", group_digits(self.answer.chunks), human::bytes(style, self.answer.bytes))
+        format!(
+            "{} chunks, {}",
+            group_digits(self.answer.chunks),
+            human::bytes(style, self.answer.bytes)
+        )
     }
 
     /// What moves on or off the other nodes. Signs are left out when all of them send, or all receive.
     fn others(&self) -> String {
-        let is_about = |node: &PlannedNode| node.newcomer || self.changes.iter().any(|change| change.node == node.node);
+        let is_about = |node: &PlannedNode| {
+            node.newcomer || self.changes.iter().any(|change| change.node == node.node)
+        };
         let others: Vec<_> = self.answer.nodes.iter().filter(|node| !is_about(node)).collect();
-        let (sends, receives) = (others.iter().any(|n| n.chunks_out > 0), others.iter().any(|n| n.chunks_in > 0));
+        let (sends, receives) =
+            (others.iter().any(|n| n.chunks_out > 0), others.iter().any(|n| n.chunks_in > 0));
         let moves = |node: &&PlannedNode| {
             let (chunks_in, chunks_out) = (node.chunks_in, node.chunks_out);
             let numbers = match (sends && receives, chunks_in, chunks_out) {
@@ -90,7 +109,9 @@ impl RebalancePlan {
                 (false, chunks_in, chunks_out) => group_digits(chunks_in + chunks_out),
                 (true, chunks_in, 0) => format!("+{}", group_digits(chunks_in)),
                 (true, 0, chunks_out) => format!("-{}", group_digits(chunks_out)),
-                (true, chunks_in, chunks_out) => format!("+{} -{}", group_digits(chunks_in), group_digits(chunks_out)),
+                (true, chunks_in, chunks_out) => {
+                    format!("+{} -{}", group_digits(chunks_in), group_digits(chunks_out))
+                }
             };
             Some(format!("{} {numbers}", NodeId(node.node)))
         };
@@ -127,18 +148,36 @@ impl RebalancePlan {
     }
 
     /// Prints what is still to be moved.
-    pub(crate) fn write_remaining(&self, app: &App, words: impl FnOnce(&str) -> String) -> anyhow::Result<()> {
+    pub(crate) fn write_remaining(
+        &self,
+        app: &App,
+        words: impl FnOnce(&str) -> String,
+    ) -> anyhow::Result<()> {
         self.print(app, app.style.format == OutputFormat::Wide, |style| {
             words(&self.data_to_move(style)) + &self.others()
         })
     }
 
-    fn print(&self, app: &App, with_nodes: bool, line: impl FnOnce(&Style) -> String) -> anyhow::Result<()> {
-        output::item(&app.style, &REBALANCE_PLAN, &RebalancePlanRow::new(&self.answer), |_, style| {
-            let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::new).collect();
-            let nodes = if with_nodes { output::table(style, &PLANNED_NODES, &rows) } else { String::new() };
-            nodes + &line(style) + "\n"
-        })?;
+    fn print(
+        &self,
+        app: &App,
+        with_nodes: bool,
+        line: impl FnOnce(&Style) -> String,
+    ) -> anyhow::Result<()> {
+        output::item(
+            &app.style,
+            &REBALANCE_PLAN,
+            &RebalancePlanRow::new(&self.answer),
+            |_, style| {
+                let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::new).collect();
+                let nodes = if with_nodes {
+                    output::table(style, &PLANNED_NODES, &rows)
+                } else {
+                    String::new()
+                };
+                nodes + &line(style) + "\n"
+            },
+        )?;
         self.print_eta(app);
         Ok(())
     }
@@ -148,7 +187,8 @@ impl RebalancePlan {
         if self.answer.fits {
             return Ok(());
         }
-        let mut failure = Failure::new(ErrorCode::NoSpace, "not enough free disk space on the nodes");
+        let mut failure =
+            Failure::new(ErrorCode::NoSpace, "not enough free disk space on the nodes");
         failure.why.clone_from(&self.answer.why);
         Err(failure.hint("see how another node would help: `vsctl layout plan --add ZONE`"))
     }
@@ -160,7 +200,8 @@ fn added(node: &PlannedNode) -> String {
 
 fn changed(change: &NodeChange, planned: Option<&PlannedNode>) -> String {
     let id = NodeId(change.node);
-    let none = PlannedNode { zone: change.zone.clone().unwrap_or_default(), ..PlannedNode::default() };
+    let none =
+        PlannedNode { zone: change.zone.clone().unwrap_or_default(), ..PlannedNode::default() };
     let node = planned.unwrap_or(&none);
     match change.wish() {
         NodeWish::Out => return format!("-{id}"),
@@ -171,7 +212,8 @@ fn changed(change: &NodeChange, planned: Option<&PlannedNode>) -> String {
         NodeWish::In | NodeWish::Unspecified => {}
     }
     let zone = change.zone.as_ref().map(|zone| format!("zone {}", sanitize(zone)));
-    let weight = change.weight_milli.map(|_| format!("weight {} ({})", weight_of(node), virtual_of(node)));
+    let weight =
+        change.weight_milli.map(|_| format!("weight {} ({})", weight_of(node), virtual_of(node)));
     format!("{id}: {}", zone.into_iter().chain(weight).collect::<Vec<_>>().join(", "))
 }
 
@@ -190,25 +232,40 @@ mod tests {
     use crate::output::style::test_style;
 
     fn node(id: u64, chunks_in: u64, chunks_out: u64) -> PlannedNode {
-        PlannedNode { node: id, weight_milli: 1_000, chunks_in, chunks_out, ..PlannedNode::default() }
+        PlannedNode {
+            node: id,
+            weight_milli: 1_000,
+            chunks_in,
+            chunks_out,
+            ..PlannedNode::default()
+        }
     }
 
     fn line(changes: &[NodeChange], chunks: u64, bytes: u64, nodes: &[PlannedNode]) -> String {
-        let answer = v1::PlanLayoutResponse { chunks, bytes, nodes: nodes.to_vec(), ..Default::default() };
-        RebalancePlan { changes: changes.to_vec(), adds: false, answer }.summary(&test_style(OutputFormat::Table))
+        let answer =
+            v1::PlanLayoutResponse { chunks, bytes, nodes: nodes.to_vec(), ..Default::default() };
+        RebalancePlan { changes: changes.to_vec(), adds: false, answer }
+            .summary(&test_style(OutputFormat::Table))
     }
 
     #[test]
     fn plan_line_matches_the_spec() {
         let newcomer = PlannedNode { newcomer: true, ..node(6, 8_035, 0) };
-        let nodes = [node(1, 0, 2_011), node(2, 0, 1_998), node(3, 0, 2_040), node(4, 0, 1_986), newcomer];
+        let nodes =
+            [node(1, 0, 2_011), node(2, 0, 1_998), node(3, 0, 2_040), node(4, 0, 1_986), newcomer];
         let add = NodeChange { zone: Some("eu-2".to_owned()), ..NodeChange::default() };
         let expected = "plan: +n6 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; \
                         n1 2 011 n2 1 998 n3 2 040 n4 1 986";
         assert_eq!(line(&[add], 8_035, 16_858_000_000, &nodes), expected);
 
-        let change = |node, wish: NodeWish| NodeChange { node, wish: wish.into(), ..NodeChange::default() };
-        let leaves = [node(1, 2, 0), node(2, 1, 0), node(3, 0, 0), PlannedNode { weight_milli: 0, ..node(5, 0, 3) }];
+        let change =
+            |node, wish: NodeWish| NodeChange { node, wish: wish.into(), ..NodeChange::default() };
+        let leaves = [
+            node(1, 2, 0),
+            node(2, 1, 0),
+            node(3, 0, 0),
+            PlannedNode { weight_milli: 0, ..node(5, 0, 3) },
+        ];
         for (wish, what) in [(NodeWish::Out, "-n5"), (NodeWish::Draining, "drain n5")] {
             let expected = format!("plan: {what} → 3 chunks, 6.0 MiB move; n1 2 n2 1");
             assert_eq!(line(&[change(5, wish)], 3, 6 << 20, &leaves), expected);
@@ -220,8 +277,14 @@ mod tests {
     #[test]
     fn nodes_that_send_and_receive_have_signs() {
         let half = PlannedNode { weight_milli: 500, ..node(2, 0, 9) };
-        let set = NodeChange { node: 2, weight_milli: Some(500), zone: Some("b".to_owned()), ..NodeChange::default() };
-        let shown = line(&[set], 11, 11 << 20, &[node(1, 9, 2), half, node(3, 2, 0), node(4, 0, 0)]);
+        let set = NodeChange {
+            node: 2,
+            weight_milli: Some(500),
+            zone: Some("b".to_owned()),
+            ..NodeChange::default()
+        };
+        let shown =
+            line(&[set], 11, 11 << 20, &[node(1, 9, 2), half, node(3, 2, 0), node(4, 0, 0)]);
         let expected = "plan: n2: zone b, weight 0.5 (75 virtual nodes) → 11 chunks, 11.0 MiB move; n1 +9 -2 n3 +2";
         assert_eq!(shown, expected);
         let still = line(&[], 5, 5 << 20, &[node(1, 0, 5), node(2, 5, 0)]);

@@ -13,13 +13,17 @@ const IN_FLIGHT: usize = 4;
 
 pub(super) async fn draw(videos: &[Value], app: &App) -> anyhow::Result<()> {
     if !app.style.is_for_people() || !app.style.color {
-        return Err(Failure::new(ErrorCode::Invalid, "posters are drawn only in a table, and in colour")
-            .hint("vsctl ls --posters -o table --color always")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "posters are drawn only in a table, and in colour",
+        )
+        .hint("vsctl ls --posters -o table --color always")
+        .into());
     }
     let mut nodes = app.stale_status().await?.nodes.into_iter();
-    let gateway =
-        nodes.find(|node| node.state == "up" && node.roles.iter().any(|role| role == "gateway")).ok_or_else(|| {
+    let gateway = nodes
+        .find(|node| node.state == "up" && node.roles.iter().any(|role| role == "gateway"))
+        .ok_or_else(|| {
             Failure::new(ErrorCode::NotSupported, "no node with the role `gateway` is up")
                 .hint("see their roles: `vsctl node ls`")
         })?;
@@ -30,10 +34,14 @@ pub(super) async fn draw(videos: &[Value], app: &App) -> anyhow::Result<()> {
     };
     let mut posters = stream::iter(videos).map(fetch).buffered(IN_FLIGHT).zip(stream::iter(videos));
     while let Some((ppm, video)) = posters.next().await {
-        let facts = ["title", "id", "duration_ms", "status", "tags"].into_iter().filter_map(|key| VIDEOS.column(key));
+        let facts = ["title", "id", "duration_ms", "status", "tags"]
+            .into_iter()
+            .filter_map(|key| VIDEOS.column(key));
         let mut facts = facts.map(|column| column.show(video, &app.style));
         let mut text = String::new();
-        for rows in ppm.strip_prefix(PPM_HEADER).unwrap_or_default().as_chunks().0.chunks_exact(2 * COLUMNS) {
+        for rows in
+            ppm.strip_prefix(PPM_HEADER).unwrap_or_default().as_chunks().0.chunks_exact(2 * COLUMNS)
+        {
             let cell = |([r, g, b], [r2, g2, b2]): (&[u8; 3], &[u8; 3])| {
                 format!("\x1b[38;2;{r};{g};{b};48;2;{r2};{g2};{b2}m▀")
             };

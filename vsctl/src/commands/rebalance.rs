@@ -103,13 +103,19 @@ pub(crate) async fn run(command: RebalanceCommand, app: &App) -> anyhow::Result<
 }
 
 pub(crate) async fn fetch_status(app: &App) -> Result<v1::RebalanceStatusResponse, Failure> {
-    let ask = |client: Client, request| async move { client.admin().rebalance_status(request).await };
+    let ask =
+        |client: Client, request| async move { client.admin().rebalance_status(request).await };
     app.query("RebalanceStatus", v1::RebalanceStatusRequest { forwarded: false }, ask).await
 }
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
     REBALANCE.check(&app.style)?;
-    output::item(&app.style, &REBALANCE, &RebalanceRow::new(&fetch_status(app).await?), render_text)?;
+    output::item(
+        &app.style,
+        &REBALANCE,
+        &RebalanceRow::new(&fetch_status(app).await?),
+        render_text,
+    )?;
     Ok(Exit::Ok)
 }
 
@@ -132,15 +138,21 @@ fn render_text(status: &Value, style: &Style) -> String {
 async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit> {
     let schema = if app.dry_run { &REBALANCE_PLAN } else { &REBALANCE };
     schema.check(&app.style)?;
-    let request = v1::OrderRebalanceRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
-    let ask = |client: Client, request| async move { client.admin().order_rebalance(request).await };
+    let request =
+        v1::OrderRebalanceRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
+    let ask =
+        |client: Client, request| async move { client.admin().order_rebalance(request).await };
     let answer = app.mutate("OrderRebalance", request, ask).await?;
     if app.dry_run {
         let plan = RebalancePlan::fetch(Vec::new(), app).await?;
         let state = sanitize(&answer.state);
         plan.write_remaining(app, |rest| match action {
-            RebalanceAction::Pause => format!("plan: pause the move, which is {state} now; it leaves {rest}"),
-            RebalanceAction::Stop => format!("plan: stop the move, which is {state} now; it leaves {rest}"),
+            RebalanceAction::Pause => {
+                format!("plan: pause the move, which is {state} now; it leaves {rest}")
+            }
+            RebalanceAction::Stop => {
+                format!("plan: stop the move, which is {state} now; it leaves {rest}")
+            }
             _ => format!("plan: resume the move, which is {state} now; it moves {rest}"),
         })?;
         return Ok(Exit::Ok);
@@ -148,7 +160,9 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
     app.print_message(match action {
         RebalanceAction::Pause => "✓ the move is paused\n  resume it: vsctl rebalance resume",
         RebalanceAction::Resume => "✓ the move goes on\n  watch it: vsctl rebalance status",
-        RebalanceAction::Stop => "✓ the move is stopped until the next layout\n  resume it: vsctl rebalance start",
+        RebalanceAction::Stop => {
+            "✓ the move is stopped until the next layout\n  resume it: vsctl rebalance start"
+        }
         _ => "✓ moving misplaced data\n  watch it: vsctl rebalance status",
     });
     output::data(&app.style, &REBALANCE, &RebalanceRow::new(&answer))?;
@@ -163,7 +177,10 @@ mod tests {
     use crate::output::style::test_style;
 
     fn render(status: &v1::RebalanceStatusResponse) -> String {
-        render_text(&serde_json::to_value(RebalanceRow::new(status)).unwrap(), &test_style(OutputFormat::Table))
+        render_text(
+            &serde_json::to_value(RebalanceRow::new(status)).unwrap(),
+            &test_style(OutputFormat::Table),
+        )
     }
 
     #[test]
@@ -191,7 +208,12 @@ j7         25% of 200.0 MiB · 25/100 chunks · 10.0 MiB/s of at most 64.0 MiB/s
 waiting    n3 is 96 % full: 1,024 chunks wait
 ";
         assert_eq!(render(&status), expected);
-        let idle = v1::RebalanceStatusResponse { state: "idle".to_owned(), leader: 1, epoch: 8, ..Default::default() };
+        let idle = v1::RebalanceStatusResponse {
+            state: "idle".to_owned(),
+            leader: 1,
+            epoch: 8,
+            ..Default::default()
+        };
         let expected = "rebalance  idle on n1\nlayout     epoch 8 · all data is in place\n";
         assert_eq!(render(&idle), expected);
     }

@@ -125,14 +125,25 @@ pub(crate) async fn run(command: RedundancyCommand, app: &App) -> anyhow::Result
     }
 }
 
-async fn page(video: String, limit: u32, page_token: String, app: &App) -> Result<v1::ListRedundancyResponse, Failure> {
-    let request = v1::ListRedundancyRequest { consistency: app.consistency(), video, limit, page_token };
-    let list = |client: Client, request| async move { client.meta().list_redundancy(request).await };
+async fn page(
+    video: String,
+    limit: u32,
+    page_token: String,
+    app: &App,
+) -> Result<v1::ListRedundancyResponse, Failure> {
+    let request =
+        v1::ListRedundancyRequest { consistency: app.consistency(), video, limit, page_token };
+    let list =
+        |client: Client, request| async move { client.meta().list_redundancy(request).await };
     app.query("ListRedundancy", request, list).await
 }
 
 /// The redundancy of at most `limit` videos, and the token of the next page.
-async fn fetch_redundancy(limit: usize, from: String, app: &App) -> Result<(Vec<v1::RedundancyInfo>, String), Failure> {
+async fn fetch_redundancy(
+    limit: usize,
+    from: String,
+    app: &App,
+) -> Result<(Vec<v1::RedundancyInfo>, String), Failure> {
     let (mut items, mut token) = (Vec::new(), from);
     loop {
         let left = u32::try_from(limit - items.len()).unwrap_or(u32::MAX);
@@ -168,10 +179,20 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
 async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result<Exit> {
     REDUNDANCIES.check(&app.style)?;
     for_each_video(videos, app, true, async |video| {
-        let request = v1::SetRedundancyRequest { video, redundancy: scheme.to_string(), dry_run: app.dry_run };
-        let set = |client: Client, request| async move { client.meta().set_redundancy(request).await };
-        let planned =
-            app.query("SetRedundancy", v1::SetRedundancyRequest { dry_run: true, ..request.clone() }, set).await?;
+        let request = v1::SetRedundancyRequest {
+            video,
+            redundancy: scheme.to_string(),
+            dry_run: app.dry_run,
+        };
+        let set =
+            |client: Client, request| async move { client.meta().set_redundancy(request).await };
+        let planned = app
+            .query(
+                "SetRedundancy",
+                v1::SetRedundancyRequest { dry_run: true, ..request.clone() },
+                set,
+            )
+            .await?;
         if !planned.shared_with.is_empty() {
             let others = sanitize(&planned.shared_with.join(", "));
             app.print_message(&format!(
@@ -182,8 +203,12 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
                 app.confirm("change them all?").await?;
             }
         }
-        let info = if app.dry_run { planned } else { app.mutate("SetRedundancy", request, set).await? };
-        let mut done = change_message(&info, if info.note.is_empty() { "is being changed to" } else { "becomes" });
+        let info =
+            if app.dry_run { planned } else { app.mutate("SetRedundancy", request, set).await? };
+        let mut done = change_message(
+            &info,
+            if info.note.is_empty() { "is being changed to" } else { "becomes" },
+        );
         if info.scheme != info.wanted {
             done += &format!("\n  progress: vsctl show {}", short_id(&info.video));
         }
@@ -197,9 +222,19 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
 fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let RedundancyRow { scheme, wanted, .. } = RedundancyRow::new(info);
     let (now, target) = (scheme.unwrap_or_default(), wanted.unwrap_or_default());
-    let step = if now == target { format!("is {now} already") } else { format!("{now} {becomes} {target}") };
-    let note = if info.note.is_empty() { String::new() } else { format!("; {}", sanitize(&info.note)) };
-    format!("{} ({}): {}, {step}{note}", sanitize(&info.title), short_id(&info.video), sanitize(&info.chosen))
+    let step = if now == target {
+        format!("is {now} already")
+    } else {
+        format!("{now} {becomes} {target}")
+    };
+    let note =
+        if info.note.is_empty() { String::new() } else { format!("; {}", sanitize(&info.note)) };
+    format!(
+        "{} ({}): {}, {step}{note}",
+        sanitize(&info.title),
+        short_id(&info.video),
+        sanitize(&info.chosen)
+    )
 }
 
 /// Does the same to several videos. After a failure it goes on with the others. `has_messages` says that `act` has printed
@@ -241,8 +276,12 @@ async fn recommend(app: &App) -> anyhow::Result<Exit> {
     if app.style.format == OutputFormat::Table {
         app.print_message(&match (rows.len(), now.checked_sub(target)) {
             (0, _) => "every video has its target redundancy".to_owned(),
-            (_, Some(less)) => format!("saves about {} of disk space", human::bytes(&app.style, less)),
-            (_, None) => format!("needs about {} more disk space", human::bytes(&app.style, target - now)),
+            (_, Some(less)) => {
+                format!("saves about {} of disk space", human::bytes(&app.style, less))
+            }
+            (_, None) => {
+                format!("needs about {} more disk space", human::bytes(&app.style, target - now))
+            }
         });
     }
     Ok(Exit::Ok)
@@ -274,12 +313,17 @@ fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
         Scheme::Erasure { data, .. } => (1, data),
     };
     let stripe = |members: usize| u8::try_from(members).unwrap_or(u8::MAX);
-    let policy = [Scheme::Replicate(3), Scheme::Erasure { data: stripe(STRIPE_DATA), parity: stripe(STRIPE_PARITY) }];
-    let mut by_scheme: BTreeMap<_, _> = policy.map(|scheme| (numbers(scheme), (scheme, SchemeUsage::default()))).into();
+    let policy = [
+        Scheme::Replicate(3),
+        Scheme::Erasure { data: stripe(STRIPE_DATA), parity: stripe(STRIPE_PARITY) },
+    ];
+    let mut by_scheme: BTreeMap<_, _> =
+        policy.map(|scheme| (numbers(scheme), (scheme, SchemeUsage::default()))).into();
     let mut assets = HashSet::new();
     for info in items {
         let Ok(scheme) = vs_wire::scheme_from_wire(info.scheme) else { continue };
-        let (_, usage) = by_scheme.entry(numbers(scheme)).or_insert((scheme, SchemeUsage::default()));
+        let (_, usage) =
+            by_scheme.entry(numbers(scheme)).or_insert((scheme, SchemeUsage::default()));
         usage.videos += 1;
         // videos that share an asset share its bytes
         if assets.insert(info.asset) {

@@ -87,7 +87,8 @@ pub(crate) async fn run(command: RepairCommand, app: &App) -> anyhow::Result<Exi
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
     let ask = |client: Client, request| async move { client.admin().repair_status(request).await };
-    let answer = app.query("RepairStatus", v1::RepairStatusRequest { forwarded: false }, ask).await?;
+    let answer =
+        app.query("RepairStatus", v1::RepairStatusRequest { forwarded: false }, ask).await?;
     output::item(&app.style, &REPAIR, &RepairRow::new(&answer), render_text)?;
     Ok(if answer.chunks_missing > 0 { Exit::Integrity } else { Exit::Ok })
 }
@@ -97,7 +98,8 @@ fn render_text(repair: &Value, style: &Style) -> String {
         None => "not checked yet".to_owned(),
         Some(_) => {
             let [healthy, degraded, missing] =
-                ["chunks_healthy", "chunks_degraded", "chunks_missing"].map(|key| number(repair, key));
+                ["chunks_healthy", "chunks_degraded", "chunks_missing"]
+                    .map(|key| number(repair, key));
             let at = human::when_of(repair, "last_pass_at", style);
             format!("{healthy} healthy · {degraded} degraded · {missing} missing  ({at})")
         }
@@ -111,13 +113,20 @@ fn render_text(repair: &Value, style: &Style) -> String {
 }
 
 async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
-    let request = v1::OrderRepairRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
+    let request =
+        v1::OrderRepairRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
     let ask = |client: Client, request| async move { client.admin().order_repair(request).await };
     let answer = app.mutate("OrderRepair", request, ask).await?;
     let (plan, done) = match action {
-        RepairAction::Pause => ("pause repair", "repair is paused\n  resume it: vsctl repair resume"),
-        RepairAction::Resume => ("resume repair", "repair goes on\n  watch it: vsctl repair status"),
-        _ => ("check all chunks for repair", "checking all chunks\n  watch it: vsctl repair status"),
+        RepairAction::Pause => {
+            ("pause repair", "repair is paused\n  resume it: vsctl repair resume")
+        }
+        RepairAction::Resume => {
+            ("resume repair", "repair goes on\n  watch it: vsctl repair status")
+        }
+        _ => {
+            ("check all chunks for repair", "checking all chunks\n  watch it: vsctl repair status")
+        }
     };
     app.print_change(&format!("{plan}; it is {} now", sanitize(&answer.state)), done);
     output::data(&app.style, &REPAIR, &RepairRow::new(&answer))?;
@@ -132,7 +141,10 @@ mod tests {
     use crate::output::style::test_style;
 
     fn render(status: &v1::RepairStatusResponse) -> String {
-        render_text(&serde_json::to_value(RepairRow::new(status)).unwrap(), &test_style(OutputFormat::Table))
+        render_text(
+            &serde_json::to_value(RepairRow::new(status)).unwrap(),
+            &test_style(OutputFormat::Table),
+        )
     }
 
     #[test]
@@ -161,7 +173,8 @@ j7        25% of 200.0 MiB · 25/100 chunks · 10.0 MiB/s of at most 64.0 MiB/s 
 waiting   n3 is down: 1,024 chunks wait
 ";
         assert_eq!(render(&status), expected);
-        let idle = v1::RepairStatusResponse { state: "idle".to_owned(), leader: 1, ..Default::default() };
+        let idle =
+            v1::RepairStatusResponse { state: "idle".to_owned(), leader: 1, ..Default::default() };
         let expected = "repair    idle on n1\nchunks    not checked yet\n";
         assert_eq!(render(&idle), expected);
     }

@@ -94,7 +94,9 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         SettingsCommand::Reset(args) => set(args.name, None, app).await?,
     };
     let row = SettingRow::new(&setting);
-    output::item(&app.style, &SETTINGS, &row, |_, style| output::table(style, &SETTINGS, std::slice::from_ref(&row)))?;
+    output::item(&app.style, &SETTINGS, &row, |_, style| {
+        output::table(style, &SETTINGS, std::slice::from_ref(&row))
+    })?;
     Ok(Exit::Ok)
 }
 
@@ -105,9 +107,15 @@ pub(super) async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>
 }
 
 async fn find(name: &str, app: &App) -> anyhow::Result<v1::Setting> {
-    let unknown =
-        || Failure::new(ErrorCode::NotFound, format!("no setting `{name}`")).hint("list them: `vsctl settings ls`");
-    Ok(fetch_settings(app).await?.into_iter().find(|setting| setting.name == name).ok_or_else(unknown)?)
+    let unknown = || {
+        Failure::new(ErrorCode::NotFound, format!("no setting `{name}`"))
+            .hint("list them: `vsctl settings ls`")
+    };
+    Ok(fetch_settings(app)
+        .await?
+        .into_iter()
+        .find(|setting| setting.name == name)
+        .ok_or_else(unknown)?)
 }
 
 /// Parses a value in the unit of the setting, and checks its range.
@@ -135,11 +143,16 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
     if (*min..=*max).contains(&number) {
         return Ok(number);
     }
-    let range = format!("{name} must lie between {} and {}", quantity(*min, unit), quantity(*max, unit));
+    let range =
+        format!("{name} must lie between {} and {}", quantity(*min, unit), quantity(*max, unit));
     Err(invalid(range, &quantity(number.clamp(*min, *max), unit)))
 }
 
-pub(super) async fn set(name: String, value: Option<u64>, app: &App) -> anyhow::Result<v1::Setting> {
+pub(super) async fn set(
+    name: String,
+    value: Option<u64>,
+    app: &App,
+) -> anyhow::Result<v1::Setting> {
     let request = v1::SetSettingRequest { name, value, dry_run: app.dry_run };
     let set = |client: Client, request| async move { client.admin().set_setting(request).await };
     let setting = app.mutate("SetSetting", request, set).await?;

@@ -23,7 +23,9 @@ use crate::{
 #[derive(Debug, Subcommand)]
 pub(crate) enum Shortcut {
     /// Give a video another title
-    #[command(after_help = "Examples:\n  vsctl rename 8f3 \"Heat (1995)\"\n  vsctl rename @last Holiday")]
+    #[command(
+        after_help = "Examples:\n  vsctl rename 8f3 \"Heat (1995)\"\n  vsctl rename @last Holiday"
+    )]
     Rename {
         /// Id, unique prefix, exact title or @last
         #[arg(add = ArgValueCompleter::new(completion::videos))]
@@ -31,10 +33,15 @@ pub(crate) enum Shortcut {
         /// The new title
         title: String,
     },
-    #[command(after_help = "Examples:\n  vsctl edit 8f3 --title Heat\n  vsctl edit @last --description \"Rome, May\"")]
+    #[command(
+        after_help = "Examples:\n  vsctl edit 8f3 --title Heat\n  vsctl edit @last --description \"Rome, May\""
+    )]
     Edit(EditArgs),
     /// Tag a video, or list all tags
-    #[command(alias = "tags", after_help = "Examples:\n  vsctl tag\n  vsctl tag 8f3 genre=crime seen --untag draft")]
+    #[command(
+        alias = "tags",
+        after_help = "Examples:\n  vsctl tag\n  vsctl tag 8f3 genre=crime seen --untag draft"
+    )]
     Tag {
         /// Id, unique prefix, exact title or @last
         #[arg(requires = "changes", add = ArgValueCompleter::new(completion::videos))]
@@ -49,9 +56,13 @@ pub(crate) enum Shortcut {
         #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
         ids: Vec<String>,
     },
-    #[command(after_help = "Examples:\n  vsctl restore 8f3\n  vsctl trash -q | xargs vsctl restore")]
+    #[command(
+        after_help = "Examples:\n  vsctl restore 8f3\n  vsctl trash -q | xargs vsctl restore"
+    )]
     Restore(RestoreArgs),
-    #[command(after_help = "Examples:\n  vsctl purge 8f3\n  vsctl trash -q | xargs vsctl purge --yes")]
+    #[command(
+        after_help = "Examples:\n  vsctl purge 8f3\n  vsctl trash -q | xargs vsctl purge --yes"
+    )]
     Purge(PurgeArgs),
 }
 
@@ -100,7 +111,8 @@ static TAGS: Schema = Schema {
 async fn list_tags(app: &App) -> anyhow::Result<Exit> {
     TAGS.check(&app.style)?;
     let mut counts = BTreeMap::new();
-    for tag in ls::all_videos(&Default::default(), app).await?.iter().flat_map(|video| &video.tags) {
+    for tag in ls::all_videos(&Default::default(), app).await?.iter().flat_map(|video| &video.tags)
+    {
         *counts.entry(tag_text(&tag.key, &tag.value)).or_default() += 1;
     }
     let rows: Vec<_> = counts.into_iter().map(|(tag, videos)| TagRow::new(tag, videos)).collect();

@@ -86,7 +86,9 @@ fn render_text(video: &Value, style: &Style) -> String {
         lines.push(format!("  private     for its owner{names}"));
     }
     let optional = [("owner", "owner"), ("description", "description"), ("note", "note")];
-    for (key, label) in optional.into_iter().filter(|(key, _)| !text(video, key).starts_with(human::NOTHING)) {
+    for (key, label) in
+        optional.into_iter().filter(|(key, _)| !text(video, key).starts_with(human::NOTHING))
+    {
         lines.push(format!("  {label:<11} {}", text(video, key)));
     }
     if human::time_ms(video, "purge_at").is_some() {
@@ -97,12 +99,16 @@ fn render_text(video: &Value, style: &Style) -> String {
     }
     let redundancy = &video["redundancy"];
     if redundancy.is_object() {
-        let [healthy, degraded, missing] = ["healthy", "degraded", "missing"].map(|key| number(redundancy, key));
-        let replicas = [("stand_ins", "replicas on handoff nodes"), ("owed", "replicas to be restored")];
+        let [healthy, degraded, missing] =
+            ["healthy", "degraded", "missing"].map(|key| number(redundancy, key));
+        let replicas =
+            [("stand_ins", "replicas on handoff nodes"), ("owed", "replicas to be restored")];
         let replicas = replicas.map(|(key, what)| (number(redundancy, key), what));
         let replicas = replicas.iter().filter(|(count, _)| *count > 0);
         let replicas: String = replicas.map(|(count, what)| format!(", {count} {what}")).collect();
-        lines.push(format!("  chunks      {healthy} healthy, {degraded} degraded, {missing} missing{replicas}"));
+        lines.push(format!(
+            "  chunks      {healthy} healthy, {degraded} degraded, {missing} missing{replicas}"
+        ));
         if redundancy["note"].is_string() {
             lines.push(format!("              {}", text(redundancy, "note")));
         }
@@ -118,8 +124,14 @@ fn render_text(video: &Value, style: &Style) -> String {
 fn abridged(items: &Value, style: &Style, line: impl Fn(&Value) -> String) -> Vec<String> {
     const SHOWN: usize = 3;
     let mut lines = Vec::new();
-    for run in items.as_array().map_or(&[][..], Vec::as_slice).chunk_by(|a, b| a["kind"] == b["kind"]) {
-        let shown = if run.len() > 2 * SHOWN && style.format != OutputFormat::Wide { SHOWN } else { run.len() };
+    for run in
+        items.as_array().map_or(&[][..], Vec::as_slice).chunk_by(|a, b| a["kind"] == b["kind"])
+    {
+        let shown = if run.len() > 2 * SHOWN && style.format != OutputFormat::Wide {
+            SHOWN
+        } else {
+            run.len()
+        };
         lines.extend(run[..shown].iter().map(&line));
         if shown < run.len() {
             lines.push(format!(
@@ -141,8 +153,16 @@ fn source_lines(source: &Value, style: &Style) -> Vec<String> {
         human::bytes(style, number(source, "bytes"))
     );
     let stream = |stream: &Value| {
-        let note = stream["note"].as_str().map(|_| format!("  ({})", text(stream, "note"))).unwrap_or_default();
-        format!("    {:<9} {:<10} {}{note}", text(stream, "kind"), text(stream, "codec"), describe(stream))
+        let note = stream["note"]
+            .as_str()
+            .map(|_| format!("  ({})", text(stream, "note")))
+            .unwrap_or_default();
+        format!(
+            "    {:<9} {:<10} {}{note}",
+            text(stream, "kind"),
+            text(stream, "codec"),
+            describe(stream)
+        )
     };
     let streams = abridged(&source["streams"], style, stream);
     std::iter::once(head).chain(streams).collect()
@@ -178,7 +198,11 @@ fn describe(stream: &Value) -> String {
         words.push(format!("HDR ({})", text(stream, "hdr")));
     }
     if number(stream, "sample_rate") > 0 {
-        words.push(format!("{} Hz {} ch", number(stream, "sample_rate"), number(stream, "channels")));
+        words.push(format!(
+            "{} Hz {} ch",
+            number(stream, "sample_rate"),
+            number(stream, "channels")
+        ));
     }
     if stream["language"].is_string() {
         words.push(text(stream, "language"));
@@ -216,7 +240,8 @@ mod tests {
             sha256: vec![0; 32],
             ..v1::TrackInfo::default()
         };
-        let redundancy = Some(v1::Redundancy { healthy: 3, degraded: 1, owed: 2, ..v1::Redundancy::default() });
+        let redundancy =
+            Some(v1::Redundancy { healthy: 3, degraded: 1, owed: 2, ..v1::Redundancy::default() });
         let detail = v1::VideoDetail { tracks: vec![sound], redundancy, ..Default::default() };
         let row = VideoDetailRow::new(&detail, video);
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks description \

@@ -93,15 +93,23 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         format!("uploaded  {}", size("uploaded_bytes")),
         stored,
         format!("on disk   {used} = {chunks} chunks + {metadata} metadata + {reserves} reserves"),
-        format!("free      {} for chunks, on disks of {}", size("available_bytes"), size("disk_bytes")),
+        format!(
+            "free      {} for chunks, on disks of {}",
+            size("available_bytes"),
+            size("disk_bytes")
+        ),
     ];
     if number(row, "trash_bytes") > 0 {
         let until = human::when_of(row, "trash_until", style);
-        lines.push(format!("trash     {} come back {until}, or after a purge", size("trash_bytes")));
+        lines
+            .push(format!("trash     {} come back {until}, or after a purge", size("trash_bytes")));
     }
     if number(row, "unneeded_bytes") > 0 {
         let when = reclaim_time(number(row, "reclaim_delay_ms"));
-        lines.push(format!("unneeded  {} of purged or moved chunks come back {when}", size("unneeded_bytes")));
+        lines.push(format!(
+            "unneeded  {} of purged or moved chunks come back {when}",
+            size("unneeded_bytes")
+        ));
     }
     lines
 }

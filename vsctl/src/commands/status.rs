@@ -76,7 +76,8 @@ pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     let mut answer = app.status().await?;
     answer.nodes.retain(|node| !node.hidden);
     app.print_staleness(answer.age_ms);
-    let row = StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
+    let row =
+        StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
     let cluster = answer.cluster.unwrap_or_default();
     output::item(&app.style, &STATUS, &row, |row, style| render_text(row, &cluster, style))?;
     Ok(Exit::Ok)
@@ -84,21 +85,32 @@ pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
 
 fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String {
     let up = human::time_ms(row, "started_at").map(|at| style.now_ms.saturating_sub(at));
-    let up = up.map_or_else(String::new, |ms| format!("  up {}", human_duration(Duration::from_millis(ms))));
+    let up = up.map_or_else(String::new, |ms| {
+        format!("  up {}", human_duration(Duration::from_millis(ms)))
+    });
     let id = short_id(&text(row, "cluster_id"));
-    let mut lines = vec![format!("cluster   {id}  vsd {}{up}  at {}", text(row, "version"), text(row, "endpoint"))];
+    let mut lines = vec![format!(
+        "cluster   {id}  vsd {}{up}  at {}",
+        text(row, "version"),
+        text(row, "endpoint")
+    )];
     lines.push(show_quorum(cluster));
     let nodes = row["nodes"].as_array().cloned().unwrap_or_default();
     lines.push(format!("nodes     {}", count_nodes(&nodes)));
     let videos = row["videos"].as_object().into_iter().flatten();
-    let counted = videos.filter(|(_, n)| n.as_u64() != Some(0)).map(|(name, n)| format!("{n} {name}"));
+    let counted =
+        videos.filter(|(_, n)| n.as_u64() != Some(0)).map(|(name, n)| format!("{n} {name}"));
     let counted: Vec<_> = counted.collect();
-    lines.push(format!("videos    {}", if counted.is_empty() { "none".to_owned() } else { counted.join(" · ") }));
+    lines.push(format!(
+        "videos    {}",
+        if counted.is_empty() { "none".to_owned() } else { counted.join(" · ") }
+    ));
     lines.extend(space_lines(&row["space"], style));
     lines.push(format!("uploads   {} in flight", number(row, "open_sessions")));
     let mut text = lines.join("\n") + "\n\n" + &output::table(style, &NODES, &nodes);
     let notes = row["notes"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let notes: String = notes.map(|note| format!("! {}\n", sanitize(&complete_hint(note)))).collect();
+    let notes: String =
+        notes.map(|note| format!("! {}\n", sanitize(&complete_hint(note)))).collect();
     if !notes.is_empty() {
         text.push_str(&format!("\n{notes}"));
     }
@@ -114,7 +126,10 @@ pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
     let ago = |ms| format!(", the last {} ago", human_duration(Duration::from_millis(ms)));
     let last = cluster.last_election_ms.map_or_else(String::new, ago);
     let elections = format!("{} elections seen{last}", cluster.elections);
-    format!("quorum    {leader} · voters {voters} · quorum {quorum} · {} · {elections}", fault_tolerance(cluster))
+    format!(
+        "quorum    {leader} · voters {voters} · quorum {quorum} · {} · {elections}",
+        fault_tolerance(cluster)
+    )
 }
 
 /// `2 up · 1 down (n3)`: lists the nodes that are not up.
@@ -131,7 +146,11 @@ fn count_nodes(nodes: &[Value]) -> String {
         "up" => format!("{} up", ids.len()),
         _ => format!("{} {state} ({})", ids.len(), ids.join(" ")),
     };
-    if states.is_empty() { "none".to_owned() } else { states.iter().map(shown).collect::<Vec<_>>().join(" · ") }
+    if states.is_empty() {
+        "none".to_owned()
+    } else {
+        states.iter().map(shown).collect::<Vec<_>>().join(" · ")
+    }
 }
 
 #[cfg(test)]
@@ -153,7 +172,12 @@ mod tests {
                 quorum: 2,
                 voters: 3,
                 members: [("leader", 1), ("follower", 2), ("down", 3)]
-                    .map(|(state, id)| v1::Member { id, state: state.to_owned(), voter: true, ..Default::default() })
+                    .map(|(state, id)| v1::Member {
+                        id,
+                        state: state.to_owned(),
+                        voter: true,
+                        ..Default::default()
+                    })
                     .to_vec(),
                 last_election_ms: Some(61_000),
                 elections: 4,
@@ -162,7 +186,11 @@ mod tests {
             videos_by_status: [("ready".to_owned(), 3), ("trashed".to_owned(), 1)].into(),
             logical_bytes: 3 << 30,
             physical_bytes: 9 << 30,
-            space: Some(v1::LibrarySpace { uploaded_bytes: 1 << 30, original_bytes: 1 << 30, ..Default::default() }),
+            space: Some(v1::LibrarySpace {
+                uploaded_bytes: 1 << 30,
+                original_bytes: 1 << 30,
+                ..Default::default()
+            }),
             notes: vec!["replicas: 3 wanted, 1 node".to_owned()],
             ..Default::default()
         };
@@ -170,7 +198,8 @@ mod tests {
             NodeRow::new(&v1::NodeInfo { id, state: state.to_owned(), ..Default::default() }, None)
         };
         let nodes = [(1, "up"), (2, "up"), (3, "down")].map(node).to_vec();
-        let row = serde_json::to_value(StatusRow::new(&answer, "127.0.0.1:7400".to_owned(), nodes)).unwrap();
+        let row = serde_json::to_value(StatusRow::new(&answer, "127.0.0.1:7400".to_owned(), nodes))
+            .unwrap();
         assert_eq!(row["cluster"]["leader"], "n1");
         assert_eq!(row["videos"]["failed"], 0);
         let expected = "\
@@ -191,6 +220,9 @@ n3    –            –     down   0 B / 0 B       0        –  –
 
 ! replicas: 3 wanted, 1 node
 ";
-        assert_eq!(render_text(&row, &answer.cluster.unwrap(), &test_style(OutputFormat::Table)), expected);
+        assert_eq!(
+            render_text(&row, &answer.cluster.unwrap(), &test_style(OutputFormat::Table)),
+            expected
+        );
     }
 }

@@ -110,16 +110,22 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             match tokio::time::timeout(REFRESH_TIMEOUT, Box::pin(fetch(app))).await {
                 Ok(Ok(fresh)) => drop(screens.send_replace(fresh)),
                 Ok(Err(failure)) => screens.send_modify(|old| old.failure = Some(failure.what)),
-                Err(_) => screens.send_modify(|old| old.failure = Some("no node answers".to_owned())),
+                Err(_) => {
+                    screens.send_modify(|old| old.failure = Some("no node answers".to_owned()))
+                }
             }
         }
     };
     let (mut terminal, mut focus, (sender, mut events)) =
         (RawTerminal(ratatui::try_init()?), Focus::default(), mpsc::channel(1));
-    std::thread::spawn(move || while event::read().is_ok_and(|event| sender.blocking_send(event).is_ok()) {});
+    std::thread::spawn(move || {
+        while event::read().is_ok_and(|event| sender.blocking_send(event).is_ok()) {}
+    });
     let mut refresh = std::pin::pin!(refresh);
     loop {
-        terminal.0.draw(|frame| screen.borrow_and_update().draw(focus, app.style.color, frame.buffer_mut()))?;
+        terminal.0.draw(|frame| {
+            screen.borrow_and_update().draw(focus, app.style.color, frame.buffer_mut())
+        })?;
         let event = tokio::select! { () = &mut refresh => None, _ = screen.changed() => continue, event = events.recv() => event };
         let key = match event {
             Some(Event::Key(key)) => key,
@@ -127,11 +133,16 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             None => return Ok(Exit::Ok),
         };
         focus = match key.code {
-            KeyCode::Char('c') if key.modifiers == KeyModifiers::CONTROL => return Ok(Exit::Interrupted),
+            KeyCode::Char('c') if key.modifiers == KeyModifiers::CONTROL => {
+                return Ok(Exit::Interrupted);
+            }
             KeyCode::Char('q') => return Ok(Exit::Ok),
-            KeyCode::Char(digit @ '1'..='5') => Focus { pane: Some(digit as usize - '1' as usize), scroll: 0 },
+            KeyCode::Char(digit @ '1'..='5') => {
+                Focus { pane: Some(digit as usize - '1' as usize), scroll: 0 }
+            }
             KeyCode::Tab => Focus {
-                pane: Some(focus.pane.map_or(0, |pane| pane + 1)).filter(|pane| *pane < PANES.len()),
+                pane: Some(focus.pane.map_or(0, |pane| pane + 1))
+                    .filter(|pane| *pane < PANES.len()),
                 scroll: 0,
             },
             KeyCode::Char('0') | KeyCode::Esc => Focus::default(),
@@ -151,18 +162,21 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
 async fn fetch(app: &App) -> Result<Screen, Failure> {
     let (consistency, limit) = (v1::Consistency::Stale.into(), ROWS_MAX);
     let jobs = v1::ListJobsRequest { consistency, limit, ..Default::default() };
-    let videos = v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
+    let videos =
+        v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
     let (mut status, jobs, videos, events) = tokio::try_join!(
         app.stale_status(),
-        app.query("ListJobs", jobs, |client: Client, request| async move { client.admin().list_jobs(request).await }),
-        app.query(
-            "ListVideos",
-            videos,
-            |client: Client, request| async move { client.meta().list_videos(request).await }
-        ),
-        app.query("ListEvents", v1::TailRequest { after: None, limit }, |client: Client, request| async move {
-            client.operations().list_events(request).await
+        app.query("ListJobs", jobs, |client: Client, request| async move {
+            client.admin().list_jobs(request).await
         }),
+        app.query("ListVideos", videos, |client: Client, request| async move {
+            client.meta().list_videos(request).await
+        }),
+        app.query(
+            "ListEvents",
+            v1::TailRequest { after: None, limit },
+            |client: Client, request| async move { client.operations().list_events(request).await }
+        ),
     )?;
     status.nodes.retain(|node| !node.hidden);
     let style = &Style {
@@ -190,7 +204,9 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
         output::table(
             style,
             &MEMBERS,
-            &Vec::from_iter(cluster.members.iter().map(|member| MemberRow::new(member, cluster.leader))),
+            &Vec::from_iter(
+                cluster.members.iter().map(|member| MemberRow::new(member, cluster.leader)),
+            ),
         ),
         if jobs.items.is_empty() {
             "none".to_owned()
@@ -200,7 +216,11 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
         output::table(style, &VIDEOS, &Vec::from_iter(videos.items.iter().map(VideoRow::new))),
         events.items.into_iter().rev().map(|line| LineRow::new(line, None).text(style)).collect(),
     ];
-    Ok(Screen { header: [summary, show_quorum(&cluster)].into_iter().chain(notes).collect(), panes, failure: None })
+    Ok(Screen {
+        header: [summary, show_quorum(&cluster)].into_iter().chain(notes).collect(),
+        panes,
+        failure: None,
+    })
 }
 
 impl Screen {
@@ -211,10 +231,18 @@ impl Screen {
             (area.y, area.height) = (taken.bottom(), area.height - taken.height);
             taken
         };
-        let failure = self.failure.as_ref().map(|what| format!("! this is the last state seen: {}", sanitize(what)));
-        self.header.iter().chain(&failure).for_each(|text| painted(text, color).render(take(1), to));
+        let failure = self
+            .failure
+            .as_ref()
+            .map(|what| format!("! this is the last state seen: {}", sanitize(what)));
+        self.header
+            .iter()
+            .chain(&failure)
+            .for_each(|text| painted(text, color).render(take(1), to));
         let left = to.area.bottom() - take(0).y;
-        for (nth, lines) in self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0) {
+        for (nth, lines) in
+            self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0)
+        {
             let text: Vec<_> = self.panes[nth].lines().map(|text| painted(text, color)).collect();
             let frame = Block::bordered().title(format!(" {} {} ", nth + 1, PANES[nth]).bold());
             let frame = if nth == focus.pane.unwrap_or(PANES.len() - 1) {
@@ -231,7 +259,10 @@ impl Screen {
         if let Some(pane) = focus.pane {
             return std::array::from_fn(|nth| if nth == pane { left } else { 0 });
         }
-        let wanted = self.panes.each_ref().map(|text| u16::try_from(text.lines().count() + 2).unwrap_or(u16::MAX));
+        let wanted = self
+            .panes
+            .each_ref()
+            .map(|text| u16::try_from(text.lines().count() + 2).unwrap_or(u16::MAX));
         let mut heights = wanted.map(|lines| {
             let least = lines.min(PANE_LINES_MIN);
             left.checked_sub(least).map_or(0, |rest| {
@@ -240,27 +271,41 @@ impl Screen {
             })
         });
         for _ in 0..left {
-            let growing = heights.iter_mut().zip(wanted).filter(|(lines, wanted)| (1..*wanted).contains(*lines));
+            let growing = heights
+                .iter_mut()
+                .zip(wanted)
+                .filter(|(lines, wanted)| (1..*wanted).contains(*lines));
             growing.map(|(lines, _)| lines).min().into_iter().for_each(|lines| *lines += 1);
         }
         heights
     }
 
     fn to_text(&self) -> String {
-        let size = crossterm::terminal::size().ok().filter(|(columns, _)| io::stdout().is_terminal() && *columns > 0);
+        let size = crossterm::terminal::size()
+            .ok()
+            .filter(|(columns, _)| io::stdout().is_terminal() && *columns > 0);
         let (columns, lines) = size.unwrap_or(DEFAULT_SIZE);
         let mut buffer = Buffer::empty(Rect::new(0, 0, columns, lines.saturating_sub(1)));
         self.draw(Focus::default(), false, &mut buffer);
         let line = |cells: &[ratatui::buffer::Cell]| {
             // the cell behind a wide character is part of it
-            let is_covered = std::iter::once(false).chain(cells.iter().map(|cell| cell.symbol().width() > 1));
+            let is_covered =
+                std::iter::once(false).chain(cells.iter().map(|cell| cell.symbol().width() > 1));
             String::from_iter(
-                cells.iter().zip(is_covered).filter(|(_, is_covered)| !is_covered).map(|(cell, _)| cell.symbol()),
+                cells
+                    .iter()
+                    .zip(is_covered)
+                    .filter(|(_, is_covered)| !is_covered)
+                    .map(|(cell, _)| cell.symbol()),
             )
             .trim_end()
             .to_owned()
         };
-        Vec::from_iter(buffer.content.chunks(columns.into()).map(line)).join("\n").trim_end().to_owned() + "\n"
+        Vec::from_iter(buffer.content.chunks(columns.into()).map(line))
+            .join("\n")
+            .trim_end()
+            .to_owned()
+            + "\n"
     }
 }
 

@@ -100,13 +100,18 @@ static TRACKS: Schema = Schema {
         Column::text("codec", "CODEC"),
         Column::custom("width", "PICTURE", |track, _| show_picture(track)),
         Column::text("language", "LANGUAGE"),
-        Column::custom("bitrate_bps", "BITRATE", |track, _| human::bitrate(number(track, "bitrate_bps"))).right(),
+        Column::custom("bitrate_bps", "BITRATE", |track, _| {
+            human::bitrate(number(track, "bitrate_bps"))
+        })
+        .right(),
         Column::bytes("bytes", "SIZE"),
     ],
 };
 
 fn show_picture(track: &Value) -> String {
-    track["width"].as_u64().map_or_else(|| human::NOTHING.to_owned(), |width| format!("{width}x{}", track["height"]))
+    track["width"]
+        .as_u64()
+        .map_or_else(|| human::NOTHING.to_owned(), |width| format!("{width}x{}", track["height"]))
 }
 
 row! {
@@ -122,7 +127,11 @@ pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit
     match command {
         TrackCommand::Ls(video) => {
             let manifest = app.load_manifest(&app.resolve_video(&video.id).await?).await?;
-            let rows: Vec<_> = manifest.tracks.iter().map(|track| TrackRow::new(&vs_wire::track_info(track))).collect();
+            let rows: Vec<_> = manifest
+                .tracks
+                .iter()
+                .map(|track| TrackRow::new(&vs_wire::track_info(track)))
+                .collect();
             output::list(&app.style, &TRACKS, &rows, None).map(|()| Exit::Ok)
         }
         TrackCommand::Add(args) => add(args, app).await,
@@ -132,15 +141,18 @@ pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit
 
 async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> anyhow::Result<Exit> {
     CHANGES.check(&app.style)?;
-    let sidecar =
-        (what.contains(['.', '/']) || language.is_some()).then(|| read_sidecar(Path::new(&what), language.as_deref()));
+    let sidecar = (what.contains(['.', '/']) || language.is_some())
+        .then(|| read_sidecar(Path::new(&what), language.as_deref()));
     let sidecar = sidecar.transpose().map_err(|why| {
         Failure::new(ErrorCode::LocalFile, format!("cannot add {what}"))
             .because(why)
             .hint("give subtitles (.srt, .vtt, .ass) or a poster")
     })?;
-    let nothing =
-        if sidecar.is_some() { "has this file" } else { "has these renditions, or no source that is large enough" };
+    let nothing = if sidecar.is_some() {
+        "has this file"
+    } else {
+        "has these renditions, or no source that is large enough"
+    };
     let request = v1::AddTrackRequest {
         video: app.resolve_video(&video.id).await?,
         renditions: what,
@@ -148,7 +160,9 @@ async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> any
         dry_run: app.dry_run,
     };
     let added = app
-        .mutate("AddTrack", request, |client: Client, request| async move { client.meta().add_track(request).await })
+        .mutate("AddTrack", request, |client: Client, request| async move {
+            client.meta().add_track(request).await
+        })
         .await?;
     let (names, job) = (added.tracks.join(", "), added.job.map(JobId));
     let exit = match job.filter(|_| wait) {
@@ -158,7 +172,9 @@ async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> any
     match job {
         _ if exit != Exit::Ok => {}
         _ if names.is_empty() => app.print_message(&format!("nothing to add: the video {nothing}")),
-        Some(job) if !wait => app.print_message(&format!("making {names}\n  watch it: vsctl job watch {job}")),
+        Some(job) if !wait => {
+            app.print_message(&format!("making {names}\n  watch it: vsctl job watch {job}"))
+        }
         _ => app.print_change(&format!("add {names}"), &format!("added {names}")),
     }
     output::data(&app.style, &CHANGES, &ChangeRow::new(added.tracks, job)).map(|()| exit)
@@ -166,18 +182,26 @@ async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> any
 
 async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     CHANGES.check(&app.style)?;
-    let request =
-        v1::RemoveTrackRequest { video: app.resolve_video(video).await?, track: track.clone(), dry_run: true };
+    let request = v1::RemoveTrackRequest {
+        video: app.resolve_video(video).await?,
+        track: track.clone(),
+        dry_run: true,
+    };
     let remove = |client: Client, request| async move { client.meta().remove_track(request).await };
     app.query("RemoveTrack", request.clone(), remove).await?;
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
-            app.confirm(&format!("remove track {track} for good, from all videos of this file?")).await?;
+            app.confirm(&format!("remove track {track} for good, from all videos of this file?"))
+                .await?;
         }
-        app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
+        app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove)
+            .await?;
     }
-    let undo =
-        if Rendition::from_name(&track).is_some() { "\n  if browsers need it: vsctl track add ID none" } else { "" };
+    let undo = if Rendition::from_name(&track).is_some() {
+        "\n  if browsers need it: vsctl track add ID none"
+    } else {
+        ""
+    };
     app.print_change(
         &format!("remove {track}"),
         &format!("removed {track}{}", undo.replace("ID", &human::shell_quote(video))),

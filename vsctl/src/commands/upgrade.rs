@@ -26,10 +26,14 @@ use crate::{
 #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade finish")]
 pub(crate) enum UpgradeCommand {
     /// Show the versions, and until when nodes can go back
-    #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade status -o json")]
+    #[command(
+        after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade status -o json"
+    )]
     Status,
     /// Raise the cluster version now; asks first
-    #[command(after_help = "Examples:\n  vsctl cluster upgrade finish\n  vsctl cluster upgrade finish --yes")]
+    #[command(
+        after_help = "Examples:\n  vsctl cluster upgrade finish\n  vsctl cluster upgrade finish --yes"
+    )]
     Finish,
 }
 
@@ -55,7 +59,8 @@ fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
 }
 
 pub(super) async fn fetch_upgrade(app: &App) -> Result<v1::UpgradeStatus, Failure> {
-    let get = |client: Client, request| async move { client.operations().get_upgrade(request).await };
+    let get =
+        |client: Client, request| async move { client.operations().get_upgrade(request).await };
     app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await
 }
 
@@ -71,17 +76,22 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
             app.print_plan(&format!("plan: {change}"));
         } else {
             app.confirm(&format!("{change}?")).await?;
-            let finish = |client: Client, request| async move { client.operations().finish_upgrade(request).await };
+            let finish = |client: Client, request| async move {
+                client.operations().finish_upgrade(request).await
+            };
             status = app.query("FinishUpgrade", v1::GetUpgradeRequest {}, finish).await?;
         }
     }
     let row = UpgradeRow::new(&status);
-    output::item(&app.style, &UPGRADE, &row, |_, style| render_text(&row, status.raised_at_ms, style))
-        .map(|()| Exit::Ok)
+    output::item(&app.style, &UPGRADE, &row, |_, style| {
+        render_text(&row, status.raised_at_ms, style)
+    })
+    .map(|()| Exit::Ok)
 }
 
 fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> String {
-    let nodes: Vec<_> = row.nodes.iter().map(|(node, version)| format!("{node} {version}")).collect();
+    let nodes: Vec<_> =
+        row.nodes.iter().map(|(node, version)| format!("{node} {version}")).collect();
     let older: Vec<_> = row
         .nodes
         .iter()
@@ -90,7 +100,10 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
         .collect();
     let next = match raised_at_ms {
         Some(at_ms) => {
-            format!("the cluster version rises {}, or with `vsctl cluster upgrade finish`", human::when(style, at_ms))
+            format!(
+                "the cluster version rises {}, or with `vsctl cluster upgrade finish`",
+                human::when(style, at_ms)
+            )
         }
         None if older.is_empty() => "nothing: the upgrade is complete".to_owned(),
         None => format!("upgrade {}, one at a time", older.join(" ")),

@@ -131,7 +131,11 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 }
 
 async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
-    if args.title.is_none() && args.description.is_none() && args.tag.is_empty() && args.untag.is_empty() {
+    if args.title.is_none()
+        && args.description.is_none()
+        && args.tag.is_empty()
+        && args.untag.is_empty()
+    {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
             .hint("say what to change: `vsctl video edit ID --title TITLE`")
             .into());
@@ -149,7 +153,12 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         };
         let edit = |client: Client, request| async move { client.meta().edit_video(request).await };
         let video = app.mutate("EditVideo", request, edit).await?;
-        let edited = format!("{}  {}  revision {}", sanitize(&video.title), short_id(&video.id), video.revision);
+        let edited = format!(
+            "{}  {}  revision {}",
+            sanitize(&video.title),
+            short_id(&video.id),
+            video.revision
+        );
         app.print_change(&format!("change {edited}"), &format!("changed {edited}"));
         Ok(video)
     })
@@ -159,7 +168,8 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let trash = |client: Client, request| async move { client.meta().trash_video(request).await };
+        let trash =
+            |client: Client, request| async move { client.meta().trash_video(request).await };
         let video = app.mutate("TrashVideo", request, trash).await?;
         let (title, id) = (sanitize(&video.title), short_id(&video.id));
         let expiry = match video.purge_at_ms {
@@ -181,7 +191,8 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let restore = |client: Client, request| async move { client.meta().restore_video(request).await };
+        let restore =
+            |client: Client, request| async move { client.meta().restore_video(request).await };
         let video = app.mutate("RestoreVideo", request, restore).await?;
         let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
         app.print_change(&format!("restore {restored}"), &format!("restored {restored}"));
@@ -192,7 +203,8 @@ async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
-        let call = |client: Client, request| async move { client.meta().purge_video(request).await };
+        let call =
+            |client: Client, request| async move { client.meta().purge_video(request).await };
         let planned = app.query("PurgeVideo", v1::VideoRef { video, dry_run: true }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
@@ -204,7 +216,9 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         // by its id, because another video may have the name by now
         let request = v1::VideoRef { video: planned.id, dry_run: false };
         let purged = app.mutate("PurgeVideo", request, call).await?;
-        let space = reclaim_line(&purged, app, |size, delay| format!("{size} of disk space come back {delay}"));
+        let space = reclaim_line(&purged, app, |size, delay| {
+            format!("{size} of disk space come back {delay}")
+        });
         app.print_message(&format!("✓ purged {named}{space}"));
         Ok(purged)
     })

@@ -12,7 +12,8 @@ pub(crate) fn select_keys(style: &Style, schema: &Schema, rows: &[Value]) -> Vec
     }
     let keys = schema.selected_keys(style);
     let select = |row: &Value| {
-        let pairs = keys.iter().map(|key| (key.clone(), row.get(key).cloned().unwrap_or(Value::Null)));
+        let pairs =
+            keys.iter().map(|key| (key.clone(), row.get(key).cloned().unwrap_or(Value::Null)));
         Value::Object(pairs.collect::<Map<_, _>>())
     };
     rows.iter().map(select).collect()
@@ -148,7 +149,8 @@ mod tests {
 
     #[test]
     fn json_escapes_terminal_control_characters() {
-        let hostile = json!({ "title": "a\u{1b}[2J\u{202e}b\u{9b}31m \u{7f} 名前 \u{1f600} \"q\"" });
+        let hostile =
+            json!({ "title": "a\u{1b}[2J\u{202e}b\u{9b}31m \u{7f} 名前 \u{1f600} \"q\"" });
         let text = escape_json(&hostile.to_string());
         assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), hostile);
         assert!(text.chars().all(|c| !c.is_control() && c != '\u{202e}'), "{text}");

@@ -43,7 +43,11 @@ pub(crate) fn when(style: &Style, at_ms: u64) -> String {
 
 /// `9m56s`; nothing for 0.
 pub(crate) fn length(duration_ms: u64) -> String {
-    if duration_ms == 0 { NOTHING.to_owned() } else { human_duration(Duration::from_millis(duration_ms)) }
+    if duration_ms == 0 {
+        NOTHING.to_owned()
+    } else {
+        human_duration(Duration::from_millis(duration_ms))
+    }
 }
 
 /// `48.2 Mbit/s`.
@@ -99,7 +103,10 @@ mod tests {
 
     #[test]
     fn counts_are_in_groups_of_three() {
-        assert_eq!([0, 999, 8_035, 1_000_000].map(group_digits), ["0", "999", "8 035", "1 000 000"]);
+        assert_eq!(
+            [0, 999, 8_035, 1_000_000].map(group_digits),
+            ["0", "999", "8 035", "1 000 000"]
+        );
     }
 
     #[test]

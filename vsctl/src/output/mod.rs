@@ -23,12 +23,22 @@ use schema::Schema;
 use style::Style;
 
 /// Writes a list; `next` is the token of its next page.
-pub(crate) fn list<T: Serialize>(style: &Style, schema: &Schema, rows: &[T], next: Option<&str>) -> anyhow::Result<()> {
+pub(crate) fn list<T: Serialize>(
+    style: &Style,
+    schema: &Schema,
+    rows: &[T],
+    next: Option<&str>,
+) -> anyhow::Result<()> {
     schema.check(style)?;
     write(&render_list(style, schema, rows, next)?)
 }
 
-fn render_list<T: Serialize>(style: &Style, schema: &Schema, rows: &[T], next: Option<&str>) -> anyhow::Result<String> {
+fn render_list<T: Serialize>(
+    style: &Style,
+    schema: &Schema,
+    rows: &[T],
+    next: Option<&str>,
+) -> anyhow::Result<String> {
     let rows = to_values(rows)?;
     let document = || json!({ "items": formats::select_keys(style, schema, &rows), "next": next });
     Ok(match style.format {
@@ -39,7 +49,11 @@ fn render_list<T: Serialize>(style: &Style, schema: &Schema, rows: &[T], next: O
 }
 
 /// Writes more rows of a list without repeating its header.
-pub(crate) fn append<T: Serialize>(style: &Style, schema: &Schema, rows: &[T]) -> anyhow::Result<()> {
+pub(crate) fn append<T: Serialize>(
+    style: &Style,
+    schema: &Schema,
+    rows: &[T],
+) -> anyhow::Result<()> {
     write(&lines(style, schema, &to_values(rows)?, false)?)
 }
 
@@ -53,7 +67,9 @@ pub(crate) fn item<T: Serialize>(
     schema.check(style)?;
     let rows = to_values(std::slice::from_ref(row))?;
     let text = match style.format {
-        OutputFormat::Table | OutputFormat::Wide if style.columns.is_empty() => render(&rows[0], style),
+        OutputFormat::Table | OutputFormat::Wide if style.columns.is_empty() => {
+            render(&rows[0], style)
+        }
         OutputFormat::Json => pretty_json(&formats::select_keys(style, schema, &rows)[0])?,
         OutputFormat::Yaml => formats::yaml(&formats::select_keys(style, schema, &rows)[0]),
         _ => lines(style, schema, &rows, style.headers)?,

@@ -50,13 +50,16 @@ struct TaskState {
 
 impl ProgressReporter {
     pub(crate) fn new(when: ProgressWhen, color: bool) -> Self {
-        let is_capable = io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb");
+        let is_capable = io::stderr().is_terminal()
+            && std::env::var_os("TERM").is_none_or(|term| term != "dumb");
         let mode = match when {
             ProgressWhen::None => Mode::Silent,
             ProgressWhen::Plain => Mode::Plain,
             ProgressWhen::Json => Mode::Json,
             ProgressWhen::Auto if !is_capable => Mode::Plain,
-            ProgressWhen::Auto | ProgressWhen::Bar => Mode::Bars { all: MultiProgress::new(), color },
+            ProgressWhen::Auto | ProgressWhen::Bar => {
+                Mode::Bars { all: MultiProgress::new(), color }
+            }
         };
         let tasks = Arc::new(Mutex::new(Vec::new()));
         let interval = match mode {
@@ -88,7 +91,12 @@ impl ProgressReporter {
         if let Ok(mut tasks) = self.tasks.lock() {
             tasks.push(Arc::clone(&state));
         }
-        ProgressTask { mode: self.mode.clone(), state, bar: Mutex::new(None), tasks: Arc::clone(&self.tasks) }
+        ProgressTask {
+            mode: self.mode.clone(),
+            state,
+            bar: Mutex::new(None),
+            tasks: Arc::clone(&self.tasks),
+        }
     }
 
     /// Hides the bars while something else is written.
@@ -138,14 +146,30 @@ pub(crate) struct ProgressTask {
 
 impl ProgressTask {
     /// Starts a stage. The line of the last one stays as it is.
-    pub(crate) fn start_stage(&self, stage: &'static str, label: &str, done: u64, total: u64, unit: &'static str) {
+    pub(crate) fn start_stage(
+        &self,
+        stage: &'static str,
+        label: &str,
+        done: u64,
+        total: u64,
+        unit: &'static str,
+    ) {
         let Ok(mut state) = self.state.lock() else { return };
         if state.stage == stage {
             return;
         }
         let (since, label, note) = (Instant::now(), sanitize(label), String::new());
-        *state =
-            TaskState { file: state.file.clone(), stage, label, done, total, unit, note, since, done_at_start: done };
+        *state = TaskState {
+            file: state.file.clone(),
+            stage,
+            label,
+            done,
+            total,
+            unit,
+            note,
+            since,
+            done_at_start: done,
+        };
         if matches!(self.mode, Mode::Json) {
             write_line(&self.mode, &state);
         }
@@ -202,8 +226,10 @@ impl Drop for ProgressTask {
 }
 
 fn style(color: bool) -> ProgressStyle {
-    let template = if color { "  {prefix}  {bar:20.cyan} {msg}" } else { "  {prefix}  {bar:20} {msg}" };
-    let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
+    let template =
+        if color { "  {prefix}  {bar:20.cyan} {msg}" } else { "  {prefix}  {bar:20} {msg}" };
+    let style =
+        ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
     style.progress_chars("━╸ ")
 }
 
@@ -223,7 +249,9 @@ impl TaskState {
 
     fn amount(&self) -> String {
         match self.unit {
-            "bytes" if self.done < self.total => format!("{} of {}", human_bytes(self.done), human_bytes(self.total)),
+            "bytes" if self.done < self.total => {
+                format!("{} of {}", human_bytes(self.done), human_bytes(self.total))
+            }
             "bytes" => human_bytes(self.done),
             "ms" => vs_core::unit::human_duration(Duration::from_millis(self.done)),
             unit => format!("{}/{} {unit}", self.done, self.total),
@@ -241,15 +269,20 @@ impl TaskState {
 
     /// Units a second since the stage started.
     fn rate(&self) -> Option<u64> {
-        let elapsed_ms = u64::try_from(self.since.elapsed().as_millis()).ok().filter(|ms| *ms > 0)?;
+        let elapsed_ms =
+            u64::try_from(self.since.elapsed().as_millis()).ok().filter(|ms| *ms > 0)?;
         (self.done.saturating_sub(self.done_at_start)).checked_mul(1000)?.checked_div(elapsed_ms)
     }
 
     fn plain(&self) -> String {
-        let note = Some(self.rate_or_note()).filter(|text| !text.is_empty()).map(|text| format!(", {text}"));
+        let note = Some(self.rate_or_note())
+            .filter(|text| !text.is_empty())
+            .map(|text| format!(", {text}"));
         let percent = self.percent();
-        let percent = Some(percent.trim()).filter(|text| !text.is_empty()).map(|text| format!(" ({text})"));
-        let (amount, percent, note) = (self.amount(), percent.unwrap_or_default(), note.unwrap_or_default());
+        let percent =
+            Some(percent.trim()).filter(|text| !text.is_empty()).map(|text| format!(" ({text})"));
+        let (amount, percent, note) =
+            (self.amount(), percent.unwrap_or_default(), note.unwrap_or_default());
         format!("{} {}: {amount}{percent}{note}", self.stage, sanitize(&self.file))
     }
 
@@ -305,12 +338,18 @@ mod tests {
         (state.total, state.note) = (0, String::new());
         state.unit = "chunks";
         assert_eq!(state.plain(), "sending a\\n.mp4: 1048576/0 chunks");
-        assert!(state.json().starts_with(r#"{"file":"a\n.mp4","stage":"sending","done":1048576,"total":null"#));
+        assert!(
+            state
+                .json()
+                .starts_with(r#"{"file":"a\n.mp4","stage":"sending","done":1048576,"total":null"#)
+        );
     }
 
     #[test]
     fn labels_have_equal_width() {
-        for label in ["", "short", "名前名前名前名前名前名前名前名前", "a label that is far too long"] {
+        for label in
+            ["", "short", "名前名前名前名前名前名前名前名前", "a label that is far too long"]
+        {
             assert_eq!(fit(label).width(), LABEL_COLUMNS, "{label}");
         }
     }

@@ -39,9 +39,9 @@ impl Schema {
 
     pub(crate) fn column(&self, name: &str) -> Option<&'static Column> {
         let is_it = |heading: &str| heading.eq_ignore_ascii_case(name);
-        self.columns
-            .iter()
-            .find(|column| column.key == name || is_it(column.heading) || column.alias.is_some_and(is_it))
+        self.columns.iter().find(|column| {
+            column.key == name || is_it(column.heading) || column.alias.is_some_and(is_it)
+        })
     }
 
     /// The keys that `--columns` asks for, or all.
@@ -105,7 +105,11 @@ impl Column {
     }
 
     /// Text made from the whole row.
-    pub(crate) const fn custom(key: &'static str, heading: &'static str, show: fn(&Value, &Style) -> String) -> Self {
+    pub(crate) const fn custom(
+        key: &'static str,
+        heading: &'static str,
+        show: fn(&Value, &Style) -> String,
+    ) -> Self {
         Self::new(key, heading, Cell::Custom(show), false)
     }
 

@@ -22,10 +22,12 @@ pub(crate) fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bo
         lines.push(columns.iter().map(VisibleColumn::heading).collect());
     }
     let width_max = if style.format == OutputFormat::Wide { usize::MAX } else { CELL_COLUMNS_MAX };
-    lines
-        .extend(rows.iter().map(|row| columns.iter().map(|column| fit(&column.show(row, style), width_max)).collect()));
-    let widths: Vec<_> =
-        (0..columns.len()).map(|at| lines.iter().map(|line| line[at].width()).max().unwrap_or(0)).collect();
+    lines.extend(rows.iter().map(|row| {
+        columns.iter().map(|column| fit(&column.show(row, style), width_max)).collect()
+    }));
+    let widths: Vec<_> = (0..columns.len())
+        .map(|at| lines.iter().map(|line| line[at].width()).max().unwrap_or(0))
+        .collect();
     let mut text = String::new();
     for (no, cells) in lines.iter().enumerate() {
         let is_header = headers && no == 0;
@@ -34,7 +36,13 @@ pub(crate) fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bo
     text
 }
 
-fn line(style: &Style, columns: &[VisibleColumn], widths: &[usize], cells: &[String], is_header: bool) -> String {
+fn line(
+    style: &Style,
+    columns: &[VisibleColumn],
+    widths: &[usize],
+    cells: &[String],
+    is_header: bool,
+) -> String {
     let mut line = String::new();
     for (at, (cell, column)) in cells.iter().zip(columns).enumerate() {
         let pad = " ".repeat(widths[at].saturating_sub(cell.width()));
@@ -50,7 +58,8 @@ fn line(style: &Style, columns: &[VisibleColumn], widths: &[usize], cells: &[Str
 pub(crate) fn state_color(word: &str) -> Option<u8> {
     match word {
         "ready" | "up" | "stored" | "ok" => Some(2),
-        "processing" | "uploading" | "suspect" | "draining" | "receiving" | "probing" | "storing" => Some(3),
+        "processing" | "uploading" | "suspect" | "draining" | "receiving" | "probing"
+        | "storing" => Some(3),
         "warning" | "warn" => Some(3),
         "failed" | "damaged" | "down" | "rejected" | "error" => Some(1),
         _ => None,
@@ -97,9 +106,16 @@ impl VisibleColumn<'_> {
 fn columns<'a>(style: &'a Style, schema: &Schema) -> Vec<VisibleColumn<'a>> {
     if style.columns.is_empty() {
         let with_wide = style.format == OutputFormat::Wide;
-        return schema.columns.iter().filter(|c| with_wide || !c.is_wide).map(VisibleColumn::Known).collect();
+        return schema
+            .columns
+            .iter()
+            .filter(|c| with_wide || !c.is_wide)
+            .map(VisibleColumn::Known)
+            .collect();
     }
-    let named = |name: &'a String| schema.column(name).map_or(VisibleColumn::Key(name), VisibleColumn::Known);
+    let named = |name: &'a String| {
+        schema.column(name).map_or(VisibleColumn::Key(name), VisibleColumn::Known)
+    };
     style.columns.iter().map(named).collect()
 }
 

@@ -97,7 +97,11 @@ pub(crate) const SHORT_HASH_CHARS: usize = 12;
 
 pub(crate) fn show_hash(row: &Value, style: &Style) -> String {
     let hash = text(row, "hash");
-    if style.format == OutputFormat::Wide { hash } else { hash.chars().take(SHORT_HASH_CHARS).collect() }
+    if style.format == OutputFormat::Wide {
+        hash
+    } else {
+        hash.chars().take(SHORT_HASH_CHARS).collect()
+    }
 }
 
 #[cfg(test)]
@@ -113,12 +117,26 @@ mod tests {
     #[test]
     fn missing_chunks_have_no_disk_location() {
         let hash = Hash::of(b"x");
-        let mut info = v1::ChunkInfo { asset: 7, hash: hash.0.to_vec(), bytes: 1 << 20, dir: 1, ..Default::default() };
+        let mut info = v1::ChunkInfo {
+            asset: 7,
+            hash: hash.0.to_vec(),
+            bytes: 1 << 20,
+            dir: 1,
+            ..Default::default()
+        };
         info.set_state(ChunkState::Stored);
-        let at = TrackChunk { track: "v0".to_owned(), segment: Some(3), chunk: ChunkRef { hash, bytes: 1 << 20 } };
+        let at = TrackChunk {
+            track: "v0".to_owned(),
+            segment: Some(3),
+            chunk: ChunkRef { hash, bytes: 1 << 20 },
+        };
         let keys = "hash asset bytes state node dir superblock offset sequence why";
         assert_keys(&CHUNKS, &ChunkRow::new(&info, NodeId(2)), keys);
-        assert_keys(&VIDEO_CHUNKS, &VideoChunkRow::new(&at, &info, NodeId(2)), &format!("track segment {keys}"));
+        assert_keys(
+            &VIDEO_CHUNKS,
+            &VideoChunkRow::new(&at, &info, NodeId(2)),
+            &format!("track segment {keys}"),
+        );
         info.set_state(ChunkState::Missing);
         let row = VideoChunkRow::new(&at, &info, NodeId(2));
         assert_eq!((row.chunk.superblock, row.chunk.bytes), (None, Some(1 << 20)));

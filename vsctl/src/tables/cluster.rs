@@ -39,7 +39,9 @@ pub(crate) static MEMBERS: Schema = Schema {
 };
 
 fn show_heartbeat(member: &Value, _: &Style) -> String {
-    member["heartbeat_ms"].as_u64().map_or_else(|| human::NOTHING.to_owned(), |ms| format!("{ms} ms"))
+    member["heartbeat_ms"]
+        .as_u64()
+        .map_or_else(|| human::NOTHING.to_owned(), |ms| format!("{ms} ms"))
 }
 
 row! {
@@ -121,12 +123,19 @@ pub(crate) static REPLICAS: Schema = Schema {
 };
 
 fn show_same(replica: &Value, _: &Style) -> String {
-    replica["same"].as_bool().map_or(human::NOTHING, |same| if same { "yes" } else { "NO" }).to_owned()
+    replica["same"]
+        .as_bool()
+        .map_or(human::NOTHING, |same| if same { "yes" } else { "NO" })
+        .to_owned()
 }
 
 fn show_digest(replica: &Value, key: &str, style: &Style) -> String {
     let digest = text(replica, key);
-    if style.format == OutputFormat::Wide { digest } else { digest.chars().take(SHORT_DIGEST_CHARS).collect() }
+    if style.format == OutputFormat::Wide {
+        digest
+    } else {
+        digest.chars().take(SHORT_DIGEST_CHARS).collect()
+    }
 }
 
 row! {

@@ -59,9 +59,14 @@ pub(crate) static JOB_EVENTS: Schema = Schema {
 };
 
 /// Lines for the current job and what waits. The first word of each is padded to `first_width`.
-pub(crate) fn current_work_lines(row: &Value, first_width: usize, style: &Style) -> impl Iterator<Item = String> {
+pub(crate) fn current_work_lines(
+    row: &Value,
+    first_width: usize,
+    style: &Style,
+) -> impl Iterator<Item = String> {
     let line = move |first: &str, rest: &str| format!("{first:<first_width$} {rest}");
-    let job = row["job"].is_string().then(|| line(&text(row, "job"), &show_current_job(row, style)));
+    let job =
+        row["job"].is_string().then(|| line(&text(row, "job"), &show_current_job(row, style)));
     let waiting = row["waiting"].as_array().into_iter().flatten();
     job.into_iter().chain(waiting.map(move |why| line("waiting", &human::display_value(why))))
 }
@@ -80,7 +85,8 @@ fn show_current_job(row: &Value, style: &Style) -> String {
 
 pub(crate) static REPAIR: Schema = Schema { id: "job", keys: keys::<RepairRow>, columns: &[] };
 
-pub(crate) static REBALANCE: Schema = Schema { id: "state", keys: keys::<RebalanceRow>, columns: &[] };
+pub(crate) static REBALANCE: Schema =
+    Schema { id: "state", keys: keys::<RebalanceRow>, columns: &[] };
 
 #[cfg(test)]
 mod tests {
@@ -107,12 +113,25 @@ mod tests {
             ..v1::Job::default()
         };
         let running = v1::Job { reads_failed: Some(0), ..running };
-        let done = v1::Job { id: 8, state: "done".to_owned(), bytes_per_s: None, bytes_total: 0, ..running.clone() };
-        let rows = [JobRow::new(&running), JobRow::new(&v1::Job { eta_ms: None, reads_failed: None, ..done })];
+        let done = v1::Job {
+            id: 8,
+            state: "done".to_owned(),
+            bytes_per_s: None,
+            bytes_total: 0,
+            ..running.clone()
+        };
+        let rows = [
+            JobRow::new(&running),
+            JobRow::new(&v1::Job { eta_ms: None, reads_failed: None, ..done }),
+        ];
         let keys = "id kind state what began_at updated_at ended_at chunks_total chunks_done bytes_total bytes_done \
                     rate_bytes_per_s eta_ms node after reads_failed";
         assert_keys(&JOBS, &rows[0], keys);
-        assert_eq!(serde_json::to_value(&rows[1]).unwrap().get("reads_failed"), None, "nobody counted them");
+        assert_eq!(
+            serde_json::to_value(&rows[1]).unwrap().get("reads_failed"),
+            None,
+            "nobody counted them"
+        );
         let expected = "\
 JOB  KIND    STATE          PROGRESS        RATE    ETA  BEGAN   DESCRIPTION
 j7   repair  running  25% of 2.0 GiB  10.0 MiB/s  2m34s  3m ago  n3 is down
@@ -121,9 +140,15 @@ j8   repair  done                  –           –      –  3m ago  n3 is dow
         assert_eq!(rendered(&test_style(OutputFormat::Table), &JOBS, &rows), expected);
         let work = "job chunks_total chunks_done bytes_total bytes_done rate_bytes_per_s rate_max_bytes_per_s eta_ms \
                     waiting";
-        let repair = format!("state leader chunks_healthy chunks_degraded chunks_missing last_pass_at {work}");
+        let repair = format!(
+            "state leader chunks_healthy chunks_degraded chunks_missing last_pass_at {work}"
+        );
         assert_keys(&REPAIR, &RepairRow::new(&v1::RepairStatusResponse::default()), &repair);
         let rebalance = format!("state leader epoch oldest_epoch assets_behind {work}");
-        assert_keys(&REBALANCE, &RebalanceRow::new(&v1::RebalanceStatusResponse::default()), &rebalance);
+        assert_keys(
+            &REBALANCE,
+            &RebalanceRow::new(&v1::RebalanceStatusResponse::default()),
+            &rebalance,
+        );
     }
 }

@@ -62,7 +62,12 @@ pub(crate) fn layout_nodes(layout: &Layout) -> Vec<LayoutNodeRow> {
         slots[usize::from(at)] += 1;
     }
     let places = slots.iter().sum::<u64>();
-    layout.nodes.iter().zip(slots).map(|(node, slots)| LayoutNodeRow::new(node, slots, places)).collect()
+    layout
+        .nodes
+        .iter()
+        .zip(slots)
+        .map(|(node, slots)| LayoutNodeRow::new(node, slots, places))
+        .collect()
 }
 
 pub(crate) static LAYOUT_NODES: Schema = Schema {
@@ -78,7 +83,9 @@ pub(crate) static LAYOUT_NODES: Schema = Schema {
 };
 
 fn show_percent(row: &Value, key: &str) -> String {
-    row[key].as_f64().map_or_else(|| human::NOTHING.to_owned(), |share| format!("{:.1} %", share * 100.0))
+    row[key]
+        .as_f64()
+        .map_or_else(|| human::NOTHING.to_owned(), |share| format!("{:.1} %", share * 100.0))
 }
 
 row! {
@@ -134,7 +141,10 @@ pub(crate) static NODE_BALANCES: Schema = Schema {
 
 fn show_deviation(node: &Value, _: &Style) -> String {
     let deviation = node["deviation"].as_f64();
-    deviation.map_or_else(|| human::NOTHING.to_owned(), |deviation| format!("{:+.1} %", deviation * 100.0))
+    deviation.map_or_else(
+        || human::NOTHING.to_owned(),
+        |deviation| format!("{:+.1} %", deviation * 100.0),
+    )
 }
 
 /// A chunk, the nodes that should have it, and those that have it.
@@ -204,12 +214,16 @@ pub(crate) static CHUNK_LOCATIONS: Schema = Schema {
     columns: &[
         Column::text("track", "TRACK"),
         Column::custom("segment", "SEGMENT", show_segment).right(),
-        Column::custom("stripe", "STRIPE", |chunk, _| text(chunk, "stripe").chars().take(SHORT_HASH_CHARS).collect())
-            .wide(),
+        Column::custom("stripe", "STRIPE", |chunk, _| {
+            text(chunk, "stripe").chars().take(SHORT_HASH_CHARS).collect()
+        })
+        .wide(),
         Column::custom("hash", "CHUNK", show_hash),
         Column::bytes("bytes", "SIZE"),
         Column::number("epoch", "EPOCH").wide(),
-        Column::custom("places", "ASSIGNED TO", |chunk, _| joined(&chunk["places"], human::display_value)),
+        Column::custom("places", "ASSIGNED TO", |chunk, _| {
+            joined(&chunk["places"], human::display_value)
+        }),
         Column::custom("displaced", "HANDOFFS", show_handoffs).alias("STAND-INS"),
         Column::custom("newer", "NEWER LAYOUT", show_newer_layouts),
         Column::custom("holders", "FOUND ON", show_holders).alias("HELD BY"),
@@ -263,7 +277,8 @@ mod tests {
             weight_milli: 500,
             desired_state: DesiredState::In,
         };
-        Layout::new(Epoch(3), vec![node(1), node(2)], vec![vec![0], vec![0], vec![1], vec![0]]).expect("valid")
+        Layout::new(Epoch(3), vec![node(1), node(2)], vec![vec![0], vec![0], vec![1], vec![0]])
+            .expect("valid")
     }
 
     #[test]
@@ -278,8 +293,7 @@ n2    eu       0.5      1  25.0 %
         let whole = LayoutRow::new(&v1::GetLayoutResponse::default(), &two_nodes());
         assert_keys(&LAYOUT, &whole, "epoch current nodes epochs age_ms slots");
         assert_eq!(whole.slots, [["n1"], ["n1"], ["n2"], ["n1"]]);
-        let keys =
-            "id zone weight slots ideal_share share deviation chunks chunk_bytes disk_used_bytes disk_total_bytes";
+        let keys = "id zone weight slots ideal_share share deviation chunks chunk_bytes disk_used_bytes disk_total_bytes";
         assert_keys(&NODE_BALANCES, &NodeBalanceRow::new(nodes.remove(0), 0.5, None, 0), keys);
     }
 

@@ -128,7 +128,10 @@ fn show_progress(row: &Value, style: &Style) -> String {
 
 pub(crate) fn show_rate(row: &Value, style: &Style) -> String {
     let rate = row["rate_bytes_per_s"].as_u64();
-    rate.map_or_else(|| human::NOTHING.to_owned(), |rate| format!("{}/s", human::bytes(style, rate)))
+    rate.map_or_else(
+        || human::NOTHING.to_owned(),
+        |rate| format!("{}/s", human::bytes(style, rate)),
+    )
 }
 
 fn show_last(row: &Value, style: &Style) -> String {
@@ -140,7 +143,10 @@ fn show_last(row: &Value, style: &Style) -> String {
 /// By the current run, or by the last one.
 fn show_reclaimed(row: &Value, style: &Style) -> String {
     let run = ["run", "last"].map(|key| &row[key]).into_iter().find(|run| run.is_object());
-    run.map_or_else(|| human::NOTHING.to_owned(), |run| human::bytes(style, number(run, "reclaimed_bytes")))
+    run.map_or_else(
+        || human::NOTHING.to_owned(),
+        |run| human::bytes(style, number(run, "reclaimed_bytes")),
+    )
 }
 
 row! {
@@ -198,7 +204,11 @@ mod tests {
         let common = "node dir path state began_at done_bytes total_bytes rate_bytes_per_s rate_max_bytes_per_s eta_ms \
                       next_at notes";
         let scrub = ScrubRow::new(&running(), NodeId(1));
-        assert_keys(&SCRUBS, &scrub, &format!("{common} done_chunks total_chunks damaged_found damaged last"));
+        assert_keys(
+            &SCRUBS,
+            &scrub,
+            &format!("{common} done_chunks total_chunks damaged_found damaged last"),
+        );
         let compaction = CompactionRow::new(&running(), NodeId(1));
         assert_keys(&COMPACTIONS, &compaction, &format!("{common} superblock run last"));
         let expected = "\

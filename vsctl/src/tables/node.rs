@@ -44,7 +44,8 @@ row! {
     }
 }
 
-pub(crate) static NODE_DETAIL: Schema = Schema { id: "id", keys: keys::<NodeDetailRow>, columns: NODES.columns };
+pub(crate) static NODE_DETAIL: Schema =
+    Schema { id: "id", keys: keys::<NodeDetailRow>, columns: NODES.columns };
 
 /// What was moved while a command waited.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -115,7 +116,10 @@ fn micros(duration: Duration) -> u64 {
 }
 
 fn average(durations: &[Duration]) -> Option<Duration> {
-    durations.iter().sum::<Duration>().checked_div(u32::try_from(durations.len()).unwrap_or(u32::MAX))
+    durations
+        .iter()
+        .sum::<Duration>()
+        .checked_div(u32::try_from(durations.len()).unwrap_or(u32::MAX))
 }
 
 pub(crate) static PINGS: Schema = Schema {
@@ -138,7 +142,10 @@ fn show_answered(ping: &Value, _: &Style) -> String {
 
 fn show_micros(ping: &Value, key: &str) -> String {
     let micros = ping[key].as_u64();
-    micros.map_or_else(|| human::NOTHING.to_owned(), |us| format!("{}.{:02} ms", us / 1_000, us % 1_000 / 10))
+    micros.map_or_else(
+        || human::NOTHING.to_owned(),
+        |us| format!("{}.{:02} ms", us / 1_000, us % 1_000 / 10),
+    )
 }
 
 #[cfg(test)]
@@ -153,16 +160,30 @@ mod tests {
 
     #[test]
     fn rows_have_the_keys_of_their_kind() {
-        let info = v1::NodeInfo { id: 2, voter: true, weight_milli: 500, ..v1::NodeInfo::default() };
+        let info =
+            v1::NodeInfo { id: 2, voter: true, weight_milli: 500, ..v1::NodeInfo::default() };
         let keys = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks latency_ms version weight \
                     voter";
         assert_keys(&NODES, &NodeRow::new(&info, None), keys);
         let detail = NodeDetailRow::new(&info, None, None);
         assert_keys(&NODE_DETAIL, &detail, &format!("{keys} joined_at heard_ms member"));
-        assert_keys(&PINGS, &PingRow::new(&info, 5, &[], None), "id addr sent answered min_us avg_us max_us why");
-        let moved = NodeMoveRow::new(&info, None, &MoveStats { reads_failed: Some(0), ..MoveStats::default() });
-        assert_keys(&NODE_MOVES, &moved, &format!("{keys} job chunks_moved bytes_moved took_ms reads_failed"));
-        let uncounted = serde_json::to_value(NodeMoveRow::new(&info, None, &MoveStats::default())).unwrap();
+        assert_keys(
+            &PINGS,
+            &PingRow::new(&info, 5, &[], None),
+            "id addr sent answered min_us avg_us max_us why",
+        );
+        let moved = NodeMoveRow::new(
+            &info,
+            None,
+            &MoveStats { reads_failed: Some(0), ..MoveStats::default() },
+        );
+        assert_keys(
+            &NODE_MOVES,
+            &moved,
+            &format!("{keys} job chunks_moved bytes_moved took_ms reads_failed"),
+        );
+        let uncounted =
+            serde_json::to_value(NodeMoveRow::new(&info, None, &MoveStats::default())).unwrap();
         assert_eq!(uncounted.get("reads_failed"), None, "nobody counted them");
         assert_eq!(NodeRow::new(&info, None).weight, Some(0.5));
     }
@@ -172,7 +193,10 @@ mod tests {
         let info = v1::NodeInfo { id: 2, addr: "h:1".to_owned(), ..v1::NodeInfo::default() };
         let trips = [310, 500, 1_290].map(Duration::from_micros);
         let error = |text: &str| Some(text.to_owned());
-        let rows = [PingRow::new(&info, 5, &trips, error("stalled")), PingRow::new(&info, 5, &[], error("refused"))];
+        let rows = [
+            PingRow::new(&info, 5, &trips, error("stalled")),
+            PingRow::new(&info, 5, &[], error("refused")),
+        ];
         let expected = "\
 NODE  ADDR  ANSWERED      MIN      AVG      MAX
 n2    h:1        3/5  0.31 ms  0.70 ms  1.29 ms

@@ -25,7 +25,8 @@ row! {
     }
 }
 
-pub(crate) static REBALANCE_PLAN: Schema = Schema { id: "epoch", keys: keys::<RebalancePlanRow>, columns: &[] };
+pub(crate) static REBALANCE_PLAN: Schema =
+    Schema { id: "epoch", keys: keys::<RebalancePlanRow>, columns: &[] };
 
 row! {
     pub(crate) struct PlannedNodeRow(node: &v1::PlannedNode) {
@@ -66,11 +67,14 @@ pub(crate) static PLANNED_NODES: Schema = Schema {
         Column::text("zone", "ZONE"),
         Column::text("wish", "DESIRED STATE").wide(),
         Column::number("weight", "WEIGHT"),
-        Column::custom("virtual_nodes", "VNODES", |node, _| count(node, "virtual_nodes")).right().wide(),
+        Column::custom("virtual_nodes", "VNODES", |node, _| count(node, "virtual_nodes"))
+            .right()
+            .wide(),
         Column::custom("chunks_in", "CHUNKS IN", |node, _| count(node, "chunks_in")).right(),
         Column::custom("bytes_in", "BYTES IN", |node, style| size(node, "bytes_in", style)).right(),
         Column::custom("chunks_out", "CHUNKS OUT", |node, _| count(node, "chunks_out")).right(),
-        Column::custom("bytes_out", "BYTES OUT", |node, style| size(node, "bytes_out", style)).right(),
+        Column::custom("bytes_out", "BYTES OUT", |node, style| size(node, "bytes_out", style))
+            .right(),
         Column::custom("disk_used_bytes", "DISK", show_disk).right().wide(),
         Column::custom("disk_used_after_bytes", "DISK AFTER", show_disk_after).right(),
     ],
@@ -133,8 +137,12 @@ mod tests {
             disk_used_after_bytes: 4 << 30,
             ..v1::PlannedNode::default()
         };
-        let gone = v1::PlannedNode { node: 2, wish: NodeWish::Out.into(), weight_milli: 0, ..old.clone() };
-        let answer = v1::PlanLayoutResponse { nodes: vec![old, gone, new], ..v1::PlanLayoutResponse::default() };
+        let gone =
+            v1::PlannedNode { node: 2, wish: NodeWish::Out.into(), weight_milli: 0, ..old.clone() };
+        let answer = v1::PlanLayoutResponse {
+            nodes: vec![old, gone, new],
+            ..v1::PlanLayoutResponse::default()
+        };
         let plan = RebalancePlanRow::new(&answer);
         assert_keys(&REBALANCE_PLAN, &plan, "epoch changed chunks bytes eta_ms fits why nodes");
         let keys = "id newcomer zone wish weight virtual_nodes chunks_in bytes_in chunks_out bytes_out disk_used_bytes \
@@ -148,6 +156,9 @@ n1    eu       1.0          –         –       2 011    4.0 GiB  70 % of 20.0
 n2    eu         –          –         –       2 011    4.0 GiB  70 % of 20.0 GiB
 n6    eu       0.5      2 011   4.0 GiB           –          –                 –
 ";
-        assert_eq!(rendered(&test_style(OutputFormat::Table), &PLANNED_NODES, &plan.nodes), expected);
+        assert_eq!(
+            rendered(&test_style(OutputFormat::Table), &PLANNED_NODES, &plan.nodes),
+            expected
+        );
     }
 }

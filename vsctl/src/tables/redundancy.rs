@@ -66,7 +66,12 @@ fn overhead(scheme: Scheme) -> f64 {
     }
 }
 
-#[allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "small")]
+#[allow(
+    clippy::cast_precision_loss,
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "small"
+)]
 fn stored_chunk_bytes(scheme: Scheme) -> u64 {
     (CHUNK_BYTES_MAX as f64 * overhead(scheme)) as u64
 }
@@ -148,9 +153,12 @@ ID        TITLE           SCHEME        TARGET                        SIZE   STO
 
     #[test]
     fn efficiency_shows_calculated_and_measured_cost() {
-        let rows =
-            [EfficiencyRow::new(Scheme::Replicate(3), 2, 100 << 20, 300 << 20), EfficiencyRow::new(ERASURE, 0, 0, 0)];
-        let keys = "mode overhead chunk_bytes losses_tolerated videos logical_bytes physical_bytes ratio";
+        let rows = [
+            EfficiencyRow::new(Scheme::Replicate(3), 2, 100 << 20, 300 << 20),
+            EfficiencyRow::new(ERASURE, 0, 0, 0),
+        ];
+        let keys =
+            "mode overhead chunk_bytes losses_tolerated videos logical_bytes physical_bytes ratio";
         assert_keys(&EFFICIENCIES, &rows[0], keys);
         let expected = "\
 MODE          OVERHEAD  PER 2 MiB CHUNK  LOSSES  VIDEOS       SIZE     STORED  MEASURED

@@ -35,7 +35,9 @@ impl SettingRow {
     pub(crate) fn new(setting: &v1::Setting) -> Self {
         let v1::Setting { value, default, min, max, .. } = *setting;
         let numbers = match setting.unit.as_str() {
-            MILLISECONDS => Numbers::Duration { value_ms: value, default_ms: default, min_ms: min, max_ms: max },
+            MILLISECONDS => {
+                Numbers::Duration { value_ms: value, default_ms: default, min_ms: min, max_ms: max }
+            }
             _ => Numbers::Other { value, default, min, max },
         };
         Self {
@@ -68,7 +70,10 @@ pub(crate) static SETTINGS: Schema = Schema {
 
 fn show(setting: &Value, key: &str) -> String {
     let number = setting[format!("{key}_ms").as_str()].as_u64().or_else(|| setting[key].as_u64());
-    number.map_or_else(|| human::NOTHING.to_owned(), |number| quantity(number, &text(setting, "unit")))
+    number.map_or_else(
+        || human::NOTHING.to_owned(),
+        |number| quantity(number, &text(setting, "unit")),
+    )
 }
 
 /// A number with its unit, as `settings set` accepts it.
@@ -83,7 +88,8 @@ pub(crate) fn quantity(number: u64, unit: &str) -> String {
 /// A duration in the largest unit that gives a whole number.
 fn format_duration(ms: u64) -> String {
     let units = [("d", 86_400_000), ("h", 3_600_000), ("min", 60_000), ("s", 1_000), ("ms", 1)];
-    let (name, scale) = units.into_iter().find(|(_, scale)| ms.is_multiple_of(*scale)).unwrap_or(("ms", 1));
+    let (name, scale) =
+        units.into_iter().find(|(_, scale)| ms.is_multiple_of(*scale)).unwrap_or(("ms", 1));
     format!("{}{name}", ms / scale)
 }
 
@@ -98,7 +104,13 @@ mod tests {
     fn values_are_shown_in_the_unit_they_are_set_in() {
         let with = |name: &str, value, unit: &str| {
             let (name, unit) = (name.to_owned(), unit.to_owned());
-            SettingRow::new(&v1::Setting { name, value, default: value, unit, ..v1::Setting::default() })
+            SettingRow::new(&v1::Setting {
+                name,
+                value,
+                default: value,
+                unit,
+                ..v1::Setting::default()
+            })
         };
         let rows = [
             with("trash.keep", 7 * 86_400_000, "ms"),
@@ -115,7 +127,14 @@ policy.hot_views      1000        1000  –
         let shown = rendered(&test_style(OutputFormat::Table), &SETTINGS, &rows);
         assert_eq!(squeezed(&shown), squeezed(expected));
         let keys = |row: &SettingRow| {
-            serde_json::to_value(row).unwrap().as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ")
+            serde_json::to_value(row)
+                .unwrap()
+                .as_object()
+                .unwrap()
+                .keys()
+                .cloned()
+                .collect::<Vec<_>>()
+                .join(" ")
         };
         assert_eq!(keys(&rows[0]), "name value_ms default_ms min_ms max_ms is_set about unit");
         assert_eq!(keys(&rows[1]), "name value default min max is_set about unit");

@@ -42,7 +42,8 @@ pub(crate) static VIDEOS: Schema = Schema {
 
 pub(crate) fn show_tags(row: &Value, _: &Style) -> String {
     let tags = row["tags"].as_object().into_iter().flatten();
-    let texts: Vec<_> = tags.map(|(key, value)| tag_text(key, value.as_str().unwrap_or_default())).collect();
+    let texts: Vec<_> =
+        tags.map(|(key, value)| tag_text(key, value.as_str().unwrap_or_default())).collect();
     sanitize(&texts.join(" "))
 }
 
@@ -165,6 +166,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         style.columns = vec!["id".to_owned(), "colour".to_owned()];
         assert_eq!(VIDEOS.check(&style).unwrap_err().code, vs_core::error::ErrorCode::Invalid);
         style.columns = vec!["views".to_owned()];
-        assert!(rendered(&style, &VIDEOS, &videos()[..1]).contains("{\n      \"views\": 12\n    }"));
+        assert!(
+            rendered(&style, &VIDEOS, &videos()[..1]).contains("{\n      \"views\": 12\n    }")
+        );
     }
 }

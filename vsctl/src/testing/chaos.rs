@@ -18,8 +18,8 @@ use super::{
     minority::probe_minority,
     oracle::Operation,
     report::{
-        self, CHAOS, ChaosReport, FaultRecord, FaultRow, GuaranteeRow, OperationRow, PLANNED_FAULTS, PlannedFaultRow,
-        duration, exit_for_verdicts, render_chaos,
+        self, CHAOS, ChaosReport, FaultRecord, FaultRow, GuaranteeRow, OperationRow,
+        PLANNED_FAULTS, PlannedFaultRow, duration, exit_for_verdicts, render_chaos,
     },
     schedule::{FaultKind, PlannedFault, Schedule, max_faulty_nodes},
     verdict::{Evidence, FaultOutcome, Verdict, all_held, check_guarantees},
@@ -66,9 +66,17 @@ pub(crate) struct ChaosArgs {
     /// Seed of the fault schedule [default: random]
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
-    #[arg(long, value_name = "LIST", value_enum, value_delimiter = ',', hide_possible_values = true)]
-    #[arg(help = "Kinds of faults [default: all of crash, freeze, partition, latency, loss, slow-disk, \
-                  full-disk, read-error, memory, corrupt]")]
+    #[arg(
+        long,
+        value_name = "LIST",
+        value_enum,
+        value_delimiter = ',',
+        hide_possible_values = true
+    )]
+    #[arg(
+        help = "Kinds of faults [default: all of crash, freeze, partition, latency, loss, slow-disk, \
+                  full-disk, read-error, memory, corrupt]"
+    )]
     faults: Vec<FaultKind>,
     /// The MP4 file to upload copies of [default: one made with ffmpeg]
     #[arg(long, alias = "film", value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
@@ -107,9 +115,10 @@ impl ChaosArgs {
             let kinds: Vec<_> = self.faults.iter().map(ToString::to_string).collect();
             words.push(format!("--faults {}", kinds.join(",")));
         }
-        for (option, limit, default) in
-            [("pause-max", self.pause_max, PAUSE_MAX), ("recovery-max", self.recovery_max, RECOVERY_MAX)]
-        {
+        for (option, limit, default) in [
+            ("pause-max", self.pause_max, PAUSE_MAX),
+            ("recovery-max", self.recovery_max, RECOVERY_MAX),
+        ] {
             if parse_duration(default) != Ok(limit) {
                 let exact = if limit.subsec_millis() == 0 {
                     format!("{}s", limit.as_secs())
@@ -120,7 +129,9 @@ impl ChaosArgs {
             }
         }
         words.extend(self.i_know.then(|| "--i-know".to_owned()));
-        words.extend(self.video.as_ref().map(|video| format!("--video {}", human::shell_quote_path(video))));
+        words.extend(
+            self.video.as_ref().map(|video| format!("--video {}", human::shell_quote_path(video))),
+        );
         words.join(" ")
     }
 }
@@ -142,9 +153,16 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
     }
     let _lock = cluster.lock()?;
     cluster.wait_until_healthy(args.recovery_max).await?;
-    let load = LoadGenerator::new(TestVideos::from_file_or_ffmpeg(args.video.as_deref())?, &cluster.endpoints(), app);
-    let kept = format!("the videos of this lab are kept: vsctl ls --filter tag={TAG}={}", load.name);
-    app.set_interrupt_message(Some(format!("interrupted; injected faults end within seconds; {kept}")));
+    let load = LoadGenerator::new(
+        TestVideos::from_file_or_ffmpeg(args.video.as_deref())?,
+        &cluster.endpoints(),
+        app,
+    );
+    let kept =
+        format!("the videos of this lab are kept: vsctl ls --filter tag={TAG}={}", load.name);
+    app.set_interrupt_message(Some(format!(
+        "interrupted; injected faults end within seconds; {kept}"
+    )));
     app.print_message(&format!("lab with seed {seed}: uploading {INITIAL_VIDEOS} videos"));
     let excluded = cluster.members.iter().enumerate().filter(|(at, _)| !targets.contains(at));
     let excluded: Vec<_> = excluded.map(|(_, member)| member.id.to_string()).collect();
@@ -158,7 +176,8 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
     let records = Box::pin(run.inject_under_load(schedule)).await;
     app.print_message("reading all videos back");
     let lost_videos = run.read_back_all().await;
-    let exited_nodes = exited_nodes(&cluster).await.unwrap_or_else(|failure| vec![failure.to_string()]);
+    let exited_nodes =
+        exited_nodes(&cluster).await.unwrap_or_else(|failure| vec![failure.to_string()]);
     let faults: Vec<_> = records.iter().map(|record| record.outcome.clone()).collect();
     let verdicts = check_guarantees(&Evidence {
         oracle: &load.oracle.borrow(),
@@ -182,7 +201,9 @@ fn print_plan(schedule: Schedule, cluster: &Cluster, app: &App) -> anyhow::Resul
     let most = if max_faulty_nodes(cluster.members.len()) == 1 { "one node" } else { "two nodes" };
     app.print_plan(&match cluster.fault_targets().is_empty() {
         true => "plan: client load only, because no node allows faults".to_owned(),
-        false => format!("plan: one fault after the other, at most {most} at a time, in this order"),
+        false => {
+            format!("plan: one fault after the other, at most {most} at a time, in this order")
+        }
     });
     let shown = if cluster.fault_targets().is_empty() { 0 } else { SHOWN };
     if shown == 0 && app.style.is_for_people() {
@@ -253,7 +274,9 @@ impl ChaosRun<'_> {
         let leader = self.cluster.leader().await;
         let allowed = self.cluster.fault_targets();
         let mut targets = fault.targets.clone();
-        if let Some(leader) = leader.filter(|leader| fault.targets_leader && !targets.contains(leader)) {
+        if let Some(leader) =
+            leader.filter(|leader| fault.targets_leader && !targets.contains(leader))
+        {
             targets[0] = leader;
         }
         targets.retain(|target| allowed.contains(target));
@@ -266,13 +289,19 @@ impl ChaosRun<'_> {
         corrupted: &[CorruptedReplica],
         since_ms: u64,
     ) -> Result<bool, Failure> {
-        let is_scrubbed = corrupted.is_empty() || self.cluster.wait_until_scrubbed(targets, since_ms).await;
+        let is_scrubbed =
+            corrupted.is_empty() || self.cluster.wait_until_scrubbed(targets, since_ms).await;
         Ok(is_scrubbed
             && self.cluster.wait_until_recovered(now_ms(), self.args.recovery_max).await?
             && self.cluster.are_repaired(corrupted).await)
     }
 
-    async fn run_fault(&self, fault: &PlannedFault, targets: &[usize], leader: Option<usize>) -> FaultRecord {
+    async fn run_fault(
+        &self,
+        fault: &PlannedFault,
+        targets: &[usize],
+        leader: Option<usize>,
+    ) -> FaultRecord {
         let name = |at: usize| self.cluster.members[at].id.to_string();
         let mut record = FaultRecord {
             nodes: targets.iter().map(|at| name(*at)).collect(),
@@ -287,7 +316,9 @@ impl ChaosRun<'_> {
                 minority: Vec::new(),
             },
         };
-        let message = [&fault.kind.to_string(), &record.nodes.join(" "), &record.details].map(String::as_str).join(" ");
+        let message = [&fault.kind.to_string(), &record.nodes.join(" "), &record.details]
+            .map(String::as_str)
+            .join(" ");
         self.print_event(message.trim_end());
         let since_ms = now_ms();
         let injected = self.cluster.inject(fault, targets).await;
@@ -322,15 +353,31 @@ impl ChaosRun<'_> {
     }
 
     /// Waits until the fault ends. During a partition it probes the nodes that are cut off.
-    async fn hold_fault(&self, fault: &PlannedFault, targets: &[usize], outcome: &mut FaultOutcome) {
+    async fn hold_fault(
+        &self,
+        fault: &PlannedFault,
+        targets: &[usize],
+        outcome: &mut FaultOutcome,
+    ) {
         if fault.kind == FaultKind::Corrupt {
             return;
         }
         let until = outcome.began + fault.duration;
         if fault.kind == FaultKind::Partition {
-            tokio::time::sleep((outcome.began + PARTITION_DETECTED_AFTER).saturating_sub(self.load.now())).await;
-            let video = self.load.oracle.borrow().videos.first().map(|video| video.video.clone()).unwrap_or_default();
-            let probes = targets.iter().map(|at| probe_minority(&self.cluster.members[*at], &video));
+            tokio::time::sleep(
+                (outcome.began + PARTITION_DETECTED_AFTER).saturating_sub(self.load.now()),
+            )
+            .await;
+            let video = self
+                .load
+                .oracle
+                .borrow()
+                .videos
+                .first()
+                .map(|video| video.video.clone())
+                .unwrap_or_default();
+            let probes =
+                targets.iter().map(|at| probe_minority(&self.cluster.members[*at], &video));
             outcome.minority = join_all(probes).await;
         }
         tokio::time::sleep(until.saturating_sub(self.load.now())).await;

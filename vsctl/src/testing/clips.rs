@@ -30,7 +30,8 @@ impl TestVideos {
     /// Copies of this file, or of one made with ffmpeg.
     pub(crate) fn from_file_or_ffmpeg(file: Option<&Path>) -> Result<Self, Failure> {
         let local = |error: io::Error| {
-            Failure::new(ErrorCode::LocalFile, "cannot create a folder for test videos").because(error)
+            Failure::new(ErrorCode::LocalFile, "cannot create a folder for test videos")
+                .because(error)
         };
         let folder = std::env::temp_dir().join(format!("vsctl-lab-{}", Uuid::new_v4().simple()));
         fs::create_dir(&folder).map_err(local)?;
@@ -40,25 +41,34 @@ impl TestVideos {
             Some(path) => path,
             None => {
                 make(Command::new("ffmpeg").args(FFMPEG_ARGS.split_whitespace()).arg(&made))
-                    .map_err(|failure| failure.hint("install ffmpeg; a lab also takes `--video FILE.mp4`"))?;
+                    .map_err(|failure| {
+                        failure.hint("install ffmpeg; a lab also takes `--video FILE.mp4`")
+                    })?;
                 &made
             }
         };
         let unread = |error: io::Error| {
-            Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display())).because(error)
+            Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display()))
+                .because(error)
         };
         let bytes = fs::metadata(path).map_err(unread)?.len();
         if bytes > VIDEO_BYTES_MAX {
             let what = format!("{} is too large: {}", path.display(), human_bytes(bytes));
             return Err(Failure::new(ErrorCode::Invalid, what)
-                .because(format!("a lab uploads it many times; the limit is {}", human_bytes(VIDEO_BYTES_MAX)))
+                .because(format!(
+                    "a lab uploads it many times; the limit is {}",
+                    human_bytes(VIDEO_BYTES_MAX)
+                ))
                 .hint("use a shorter one, or leave `--video` out"));
         }
         clips.video = fs::read(path).map_err(unread)?;
         if clips.video.get(4..8) != Some(b"ftyp") {
-            return Err(Failure::new(ErrorCode::Invalid, format!("{} is not an MP4 file", path.display()))
-                .because("a lab needs copies that differ and play the same")
-                .hint("use an MP4 file, or leave `--video` out"));
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("{} is not an MP4 file", path.display()),
+            )
+            .because("a lab needs copies that differ and play the same")
+            .hint("use an MP4 file, or leave `--video` out"));
         }
         Ok(clips)
     }
@@ -84,8 +94,11 @@ impl TestVideos {
         let mark = [&24_u32.to_be_bytes()[..], b"free", Uuid::new_v4().as_bytes()].concat();
         let written = fs::write(&path, [self.video.as_slice(), &mark].concat());
         // or its upload would wait to see whether it grows
-        let written = written.and_then(|()| fs::File::open(&path)?.set_modified(std::time::UNIX_EPOCH));
-        written.map_err(|error| Failure::new(ErrorCode::LocalFile, "cannot write a test video").because(error))?;
+        let written =
+            written.and_then(|()| fs::File::open(&path)?.set_modified(std::time::UNIX_EPOCH));
+        written.map_err(|error| {
+            Failure::new(ErrorCode::LocalFile, "cannot write a test video").because(error)
+        })?;
         Ok(path)
     }
 }
@@ -97,8 +110,13 @@ impl Drop for TestVideos {
 }
 
 fn make(command: &mut Command) -> Result<(), Failure> {
-    let failed = |why: String| Failure::new(ErrorCode::LocalFile, "cannot make a test video with ffmpeg").because(why);
-    let made = command.stdin(Stdio::null()).output().map_err(|error| failed(format!("ffmpeg: {error}")))?;
+    let failed = |why: String| {
+        Failure::new(ErrorCode::LocalFile, "cannot make a test video with ffmpeg").because(why)
+    };
+    let made = command
+        .stdin(Stdio::null())
+        .output()
+        .map_err(|error| failed(format!("ffmpeg: {error}")))?;
     if made.status.success() {
         return Ok(());
     }
@@ -116,13 +134,17 @@ mod tests {
         let video = scratch.path().join("video.mp4");
         fs::write(&video, b"\0\0\0\x0cftypisom").unwrap();
         let mut clips = TestVideos::from_file_or_ffmpeg(Some(&video)).unwrap();
-        let (one, other) = (fs::read(clips.next().unwrap()).unwrap(), fs::read(clips.next().unwrap()).unwrap());
+        let (one, other) =
+            (fs::read(clips.next().unwrap()).unwrap(), fs::read(clips.next().unwrap()).unwrap());
         assert_ne!(one, other);
         assert!(one.starts_with(b"\0\0\0\x0cftypisom") && one.len() == 12 + 24);
         let folder = clips.folder.clone();
         drop(clips);
         assert!(!folder.exists());
         fs::write(&video, b"RIFF....AVI ").unwrap();
-        assert_eq!(TestVideos::from_file_or_ffmpeg(Some(&video)).unwrap_err().code, ErrorCode::Invalid);
+        assert_eq!(
+            TestVideos::from_file_or_ffmpeg(Some(&video)).unwrap_err().code,
+            ErrorCode::Invalid
+        );
     }
 }

@@ -62,13 +62,20 @@ impl Cluster {
         let nodes = fetch_nodes(app).await?;
         let present = nodes.iter().filter(|node| node.state != "out");
         let members = try_join_all(present.map(member)).await?;
-        let refusing: Vec<_> = members.iter().filter(|member| member.supervisor.is_none()).collect();
+        let refusing: Vec<_> =
+            members.iter().filter(|member| member.supervisor.is_none()).collect();
         if !refusing.is_empty() && !allow_any {
-            let mut failure = Failure::new(ErrorCode::Denied, "not every node of this cluster allows fault injection");
-            failure.why.extend(refusing.iter().map(|node| format!("{}  {} refuses it", node.id, node.addr)));
+            let mut failure = Failure::new(
+                ErrorCode::Denied,
+                "not every node of this cluster allows fault injection",
+            );
+            failure.why.extend(
+                refusing.iter().map(|node| format!("{}  {} refuses it", node.id, node.addr)),
+            );
             return Err(failure.hint("start a cluster for labs with `vsd dev --nodes 3`"));
         }
-        let client = FailoverClient::new(members.iter().map(|member| member.addr.clone()).collect());
+        let client =
+            FailoverClient::new(members.iter().map(|member| member.addr.clone()).collect());
         Ok(Self { members, client })
     }
 
@@ -88,27 +95,32 @@ impl Cluster {
     /// # Errors
     /// `Conflict` when another lab has the lock.
     pub(crate) fn lock(&self) -> Result<Vec<net::UnixListener>, Failure> {
-        let supervisors: BTreeSet<_> = self.members.iter().filter_map(|member| member.supervisor.as_ref()).collect();
+        let supervisors: BTreeSet<_> =
+            self.members.iter().filter_map(|member| member.supervisor.as_ref()).collect();
         let lock = |supervisor: &String| {
             let name = net::SocketAddr::from_abstract_name(format!("vsctl-lab-{supervisor}"))?;
             net::UnixListener::bind_addr(&name)
         };
         let locked: io::Result<_> = supervisors.into_iter().map(lock).collect();
         locked.map_err(|error| match error.kind() {
-            io::ErrorKind::AddrInUse => Failure::new(ErrorCode::Conflict, "another lab uses this cluster")
-                .because("two labs at once could cause more failures than it tolerates")
-                .hint("wait for it, or start another cluster: `vsd dev --nodes 3 --port 7410`"),
-            _ => Failure::new(ErrorCode::Internal, "cannot lock the cluster for this lab").because(error),
+            io::ErrorKind::AddrInUse => {
+                Failure::new(ErrorCode::Conflict, "another lab uses this cluster")
+                    .because("two labs at once could cause more failures than it tolerates")
+                    .hint("wait for it, or start another cluster: `vsd dev --nodes 3 --port 7410`")
+            }
+            _ => Failure::new(ErrorCode::Internal, "cannot lock the cluster for this lab")
+                .because(error),
         })
     }
 
     /// Fails for a cluster that tolerates no failure.
     pub(crate) fn check_size(&self) -> Result<(), Failure> {
         match self.members.len() {
-            nodes @ 0..3 => {
-                Err(Failure::new(ErrorCode::Conflict, format!("a cluster of {nodes} tolerates no failure"))
-                    .hint("start a larger one with `vsd dev --nodes 3`"))
-            }
+            nodes @ 0..3 => Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("a cluster of {nodes} tolerates no failure"),
+            )
+            .hint("start a larger one with `vsd dev --nodes 3`")),
             _ => Ok(()),
         }
     }
@@ -116,18 +128,28 @@ impl Cluster {
     /// The index of the current leader.
     pub(crate) async fn leader(&self) -> Option<usize> {
         let request = v1::ListNodesRequest { consistency: v1::Consistency::Linearizable.into() };
-        let list = |client: Client, request| async move { client.admin().list_nodes(request).await };
+        let list =
+            |client: Client, request| async move { client.admin().list_nodes(request).await };
         let nodes = self.client.query(CALL_TIMEOUT, request, list).await.ok()?.value.items;
         let leader = nodes.iter().find(|node| node.leader)?.id;
         self.members.iter().position(|member| member.id.0 == leader)
     }
 
     /// Kills or freezes a node for a while.
-    pub(crate) async fn inject_process_fault(&self, at: usize, fault: Blow, duration: Duration) -> Result<(), Failure> {
+    pub(crate) async fn inject_process_fault(
+        &self,
+        at: usize,
+        fault: Blow,
+        duration: Duration,
+    ) -> Result<(), Failure> {
         let member = &self.members[at];
         let Some(supervisor) = &member.supervisor else { return Ok(()) };
         let client = Client::connect(std::slice::from_ref(supervisor), CALL_TIMEOUT).await?;
-        let request = v1::StrikeRequest { addr: member.addr.clone(), blow: fault.into(), for_ms: millis(duration) };
+        let request = v1::StrikeRequest {
+            addr: member.addr.clone(),
+            blow: fault.into(),
+            for_ms: millis(duration),
+        };
         call(CALL_TIMEOUT, client.supervisor().strike(request)).await.map(drop)
     }
 
@@ -138,13 +160,21 @@ impl Cluster {
         targets: &[usize],
     ) -> Result<Vec<CorruptedReplica>, Failure> {
         match fault.kind {
-            FaultKind::Crash => self.inject_process_faults(targets, Blow::Kill, fault.duration).await,
-            FaultKind::Freeze => self.inject_process_faults(targets, Blow::Freeze, fault.duration).await,
+            FaultKind::Crash => {
+                self.inject_process_faults(targets, Blow::Kill, fault.duration).await
+            }
+            FaultKind::Freeze => {
+                self.inject_process_faults(targets, Blow::Freeze, fault.duration).await
+            }
             FaultKind::Corrupt => self.corrupt(fault, targets).await,
             _ => {
                 let addrs = self.endpoints();
                 let set = |at: usize| {
-                    self.set_faults(at, faults(fault, targets, &addrs, at), fault.duration + FAULT_EXPIRY_MARGIN)
+                    self.set_faults(
+                        at,
+                        faults(fault, targets, &addrs, at),
+                        fault.duration + FAULT_EXPIRY_MARGIN,
+                    )
                 };
                 try_join_all(self.fault_targets().into_iter().map(set)).await.map(|_| Vec::new())
             }
@@ -157,19 +187,28 @@ impl Cluster {
         fault: Blow,
         duration: Duration,
     ) -> Result<Vec<CorruptedReplica>, Failure> {
-        try_join_all(targets.iter().map(|at| self.inject_process_fault(*at, fault, duration))).await.map(|_| Vec::new())
+        try_join_all(targets.iter().map(|at| self.inject_process_fault(*at, fault, duration)))
+            .await
+            .map(|_| Vec::new())
     }
 
     /// Clears faults that do not end by themselves. On a node that does not answer they expire soon.
     pub(crate) async fn clear_faults(&self, fault: &PlannedFault) {
         if !matches!(fault.kind, FaultKind::Crash | FaultKind::Freeze | FaultKind::Corrupt) {
-            let cleared =
-                self.fault_targets().into_iter().map(|at| self.set_faults(at, v1::Faults::default(), Duration::ZERO));
+            let cleared = self
+                .fault_targets()
+                .into_iter()
+                .map(|at| self.set_faults(at, v1::Faults::default(), Duration::ZERO));
             join_all(cleared).await;
         }
     }
 
-    async fn set_faults(&self, at: usize, faults: v1::Faults, duration: Duration) -> Result<(), Failure> {
+    async fn set_faults(
+        &self,
+        at: usize,
+        faults: v1::Faults,
+        duration: Duration,
+    ) -> Result<(), Failure> {
         let client = self.client(at).await?;
         let request = v1::SetFaultsRequest { faults: Some(faults), for_ms: millis(duration) };
         call(CALL_TIMEOUT, client.fault().set_faults(request)).await.map(drop)
@@ -181,7 +220,11 @@ impl Cluster {
     }
 
     /// Flips bits of stored chunks, and starts a scrub of the node.
-    async fn corrupt(&self, fault: &PlannedFault, targets: &[usize]) -> Result<Vec<CorruptedReplica>, Failure> {
+    async fn corrupt(
+        &self,
+        fault: &PlannedFault,
+        targets: &[usize],
+    ) -> Result<Vec<CorruptedReplica>, Failure> {
         let Severity::Chunks { count, seed } = fault.severity else { return Ok(Vec::new()) };
         let mut corrupted = Vec::new();
         for at in targets {
@@ -204,7 +247,8 @@ impl Cluster {
         for CorruptedReplica { at, chunk } in corrupted {
             let Ok(client) = self.client(*at).await else { return false };
             let request = v1::VerifyChunksRequest { chunks: vec![chunk.clone()] };
-            let Ok(mut verified) = call(CALL_TIMEOUT, client.admin().verify_chunks(request)).await else {
+            let Ok(mut verified) = call(CALL_TIMEOUT, client.admin().verify_chunks(request)).await
+            else {
                 return false;
             };
             let state = match verified.message().await {
@@ -223,24 +267,32 @@ impl Cluster {
     async fn is_referenced(&self, asset: u64) -> bool {
         let mut request = v1::ListVideosRequest::default();
         loop {
-            let list = |client: Client, request| async move { client.meta().list_videos(request).await };
-            let Ok(page) = self.client.query(CALL_TIMEOUT, request, list).await else { return true };
+            let list =
+                |client: Client, request| async move { client.meta().list_videos(request).await };
+            let Ok(page) = self.client.query(CALL_TIMEOUT, request, list).await else {
+                return true;
+            };
             if page.value.items.iter().any(|video| video.asset == asset) {
                 return true;
             }
             if page.value.next_page_token.is_empty() {
                 return false;
             }
-            request = v1::ListVideosRequest { page_token: page.value.next_page_token, ..Default::default() };
+            request = v1::ListVideosRequest {
+                page_token: page.value.next_page_token,
+                ..Default::default()
+            };
         }
     }
 
     /// The state of all node processes.
     pub(crate) async fn processes(&self) -> Result<Vec<v1::NodeProcess>, Failure> {
-        let supervisors: BTreeSet<_> = self.members.iter().filter_map(|member| member.supervisor.clone()).collect();
+        let supervisors: BTreeSet<_> =
+            self.members.iter().filter_map(|member| member.supervisor.clone()).collect();
         let list = async |addr: String| {
             let client = Client::connect(&[addr], CALL_TIMEOUT).await?;
-            call(CALL_TIMEOUT, client.supervisor().list_processes(v1::ListProcessesRequest {})).await
+            call(CALL_TIMEOUT, client.supervisor().list_processes(v1::ListProcessesRequest {}))
+                .await
         };
         let listed = try_join_all(supervisors.into_iter().map(list)).await?;
         Ok(listed.into_iter().flat_map(|list| list.items).collect())
@@ -251,7 +303,11 @@ impl Cluster {
     ///
     /// # Errors
     /// `Unreachable` when the `vsd dev` of the cluster has ended.
-    pub(crate) async fn wait_until_recovered(&self, since_ms: u64, limit: Duration) -> Result<bool, Failure> {
+    pub(crate) async fn wait_until_recovered(
+        &self,
+        since_ms: u64,
+        limit: Duration,
+    ) -> Result<bool, Failure> {
         let recovered = async {
             let mut polls = 0;
             loop {
@@ -282,10 +338,13 @@ impl Cluster {
             }
             // a busy one is asked again later
             Err(_) => Ok(()),
-            Ok(processes) => processes.into_iter().find(|process| process.state == "ended").map_or(Ok(()), |process| {
-                let what = format!("the node at {} has exited by itself", process.addr);
-                Err(Failure::new(ErrorCode::Conflict, what).because(process.ended).hint(hint))
-            }),
+            Ok(processes) => processes.into_iter().find(|process| process.state == "ended").map_or(
+                Ok(()),
+                |process| {
+                    let what = format!("the node at {} has exited by itself", process.addr);
+                    Err(Failure::new(ErrorCode::Conflict, what).because(process.ended).hint(hint))
+                },
+            ),
         }
     }
 
@@ -303,15 +362,20 @@ impl Cluster {
         };
         tokio::time::timeout(limit, healthy).await.unwrap_or_else(|_| {
             let waited = human_duration(limit);
-            Err(Failure::new(ErrorCode::Timeout, format!("the cluster was not healthy within {waited}"))
-                .hint("see which nodes are down: `vsctl cluster status`"))
+            Err(Failure::new(
+                ErrorCode::Timeout,
+                format!("the cluster was not healthy within {waited}"),
+            )
+            .hint("see which nodes are down: `vsctl cluster status`"))
         })
     }
 
     /// Asks the leader to check all chunks for repair now.
     async fn trigger_repair(&self) {
-        let request = v1::OrderRepairRequest { action: v1::RepairAction::Start.into(), ..Default::default() };
-        let order = |client: Client, request| async move { client.admin().order_repair(request).await };
+        let request =
+            v1::OrderRepairRequest { action: v1::RepairAction::Start.into(), ..Default::default() };
+        let order =
+            |client: Client, request| async move { client.admin().order_repair(request).await };
         let _ = self.client.query(CALL_TIMEOUT, request, order).await;
     }
 
@@ -319,21 +383,31 @@ impl Cluster {
         let is_running = |process: &v1::NodeProcess| process.state == "running";
         let request = v1::StatusRequest { consistency: v1::Consistency::Linearizable.into() };
         let ask = |client: Client, request| async move { client.admin().status(request).await };
-        let (processes, status) = tokio::join!(self.processes(), self.client.query(CALL_TIMEOUT, request, ask));
+        let (processes, status) =
+            tokio::join!(self.processes(), self.client.query(CALL_TIMEOUT, request, ask));
         let (Ok(processes), Ok(status)) = (processes, status) else { return false };
         let (cluster, nodes) = (status.value.cluster.unwrap_or_default(), status.value.nodes);
         let is_up = |node: &v1::NodeInfo| matches!(node.state.as_str(), "up" | "draining" | "out");
-        let is_in_sync = |member: &v1::Member| matches!(member.state.as_str(), "leader" | "follower" | "learner");
+        let is_in_sync = |member: &v1::Member| {
+            matches!(member.state.as_str(), "leader" | "follower" | "learner")
+        };
         processes.iter().all(is_running)
             && nodes.iter().all(is_up)
             && cluster.leader.is_some()
             && cluster.members.iter().all(is_in_sync)
-            && join_all(self.endpoints().iter().map(|addr| answers(addr))).await.into_iter().all(|answers| answers)
+            && join_all(self.endpoints().iter().map(|addr| answers(addr)))
+                .await
+                .into_iter()
+                .all(|answers| answers)
     }
 
     async fn is_repaired(&self, since_ms: u64) -> bool {
-        let ask = |client: Client, request| async move { client.admin().repair_status(request).await };
-        let response = self.client.query(CALL_TIMEOUT, v1::RepairStatusRequest { forwarded: false }, ask).await;
+        let ask =
+            |client: Client, request| async move { client.admin().repair_status(request).await };
+        let response = self
+            .client
+            .query(CALL_TIMEOUT, v1::RepairStatusRequest { forwarded: false }, ask)
+            .await;
         response.is_ok_and(|status| {
             let status = status.value;
             let has_checked = status.last_pass_at_ms.is_some_and(|at_ms| at_ms > since_ms);
@@ -371,7 +445,8 @@ async fn answers(addr: &str) -> bool {
 
 async fn member(node: &v1::NodeInfo) -> Result<Member, Failure> {
     let client = Client::connect(std::slice::from_ref(&node.addr), CALL_TIMEOUT).await?;
-    let described = call(CALL_TIMEOUT, client.fault().describe_faults(v1::DescribeFaultsRequest {})).await;
+    let described =
+        call(CALL_TIMEOUT, client.fault().describe_faults(v1::DescribeFaultsRequest {})).await;
     let supervisor = match described {
         Ok(described) => Some(described.supervisor),
         Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => None,
@@ -403,16 +478,22 @@ fn faults(fault: &PlannedFault, targets: &[usize], addrs: &[String], at: usize) 
                 let line = v1::BadLine { addr: addr.clone(), ..v1::BadLine::default() };
                 match severity {
                     Severity::DelayMs(delay_ms) => v1::BadLine { delay_ms: *delay_ms, ..line },
-                    Severity::LossPermille(loss_permille) => v1::BadLine { loss_permille: *loss_permille, ..line },
+                    Severity::LossPermille(loss_permille) => {
+                        v1::BadLine { loss_permille: *loss_permille, ..line }
+                    }
                     _ => line,
                 }
             };
             v1::Faults { lines: bad.map(line).collect(), ..v1::Faults::default() }
         }
         _ if !is_target(&at) => v1::Faults::default(),
-        (FaultKind::SlowDisk, Severity::DelayMs(ms)) => disk(v1::BadDisk { delay_ms: *ms, ..v1::BadDisk::default() }),
+        (FaultKind::SlowDisk, Severity::DelayMs(ms)) => {
+            disk(v1::BadDisk { delay_ms: *ms, ..v1::BadDisk::default() })
+        }
         (FaultKind::FullDisk, _) => disk(v1::BadDisk { full: true, ..v1::BadDisk::default() }),
-        (FaultKind::ReadError, _) => disk(v1::BadDisk { unreadable: true, ..v1::BadDisk::default() }),
+        (FaultKind::ReadError, _) => {
+            disk(v1::BadDisk { unreadable: true, ..v1::BadDisk::default() })
+        }
         (FaultKind::Memory, Severity::MemoryBytes(bytes)) => {
             v1::Faults { memory_bytes: *bytes, ..v1::Faults::default() }
         }
@@ -435,7 +516,9 @@ mod tests {
         };
         let addrs: Vec<_> = (0..5).map(|at| at.to_string()).collect();
         let lines = |at| faults(&fault, &targets, &addrs, at).lines.into_iter();
-        (0..5).map(|at| lines(at).map(|line| (line.addr, line.cut_out, line.cut_in)).collect()).collect()
+        (0..5)
+            .map(|at| lines(at).map(|line| (line.addr, line.cut_out, line.cut_in)).collect())
+            .collect()
     }
 
     #[test]

@@ -77,7 +77,8 @@ static STEPS: Schema = Schema {
     keys: keys::<StepRow>,
     columns: &[
         Column::text("part", "PART"),
-        Column::custom("at_us", "MS", |row, _| format!("{:.1}", number(row, "at_us") as f64 / 1e3)).right(),
+        Column::custom("at_us", "MS", |row, _| format!("{:.1}", number(row, "at_us") as f64 / 1e3))
+            .right(),
         Column::text("node", "NODE"),
         Column::text("text", "STEP"),
     ],
@@ -86,7 +87,10 @@ static STEPS: Schema = Schema {
 /// Steps with who took them.
 type Steps = Vec<(String, Step)>;
 
-pub(crate) async fn run(ConsensusArgs { scenario }: ConsensusArgs, app: &App) -> anyhow::Result<Exit> {
+pub(crate) async fn run(
+    ConsensusArgs { scenario }: ConsensusArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
     STEPS.check(&app.style)?;
     let cluster = Cluster::find(app, false).await?;
     cluster.check_size()?;
@@ -100,21 +104,31 @@ pub(crate) async fn run(ConsensusArgs { scenario }: ConsensusArgs, app: &App) ->
     }
     let (_lock, mut clips) = (cluster.lock()?, TestVideos::from_file_or_ffmpeg(None)?);
     cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
-    let leader = cluster.leader().await.ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
+    let leader = cluster
+        .leader()
+        .await
+        .ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
     let (mut nodes, mut endpoints, mut steps) = (Vec::new(), Vec::new(), Steps::new());
-    for (at, member) in cluster.members.iter().enumerate().filter(|(at, _)| !kills || *at != leader) {
+    for (at, member) in cluster.members.iter().enumerate().filter(|(at, _)| !kills || *at != leader)
+    {
         nodes.push((member.id, cluster.client(at).await?));
         endpoints.push(member.addr.clone());
     }
     recorded_steps(&nodes, LAB_MS_MAX, app).await?;
     if kills {
         steps.push(own_step("kill", cluster.members[leader].id, "kills the leader,"));
-        cluster.inject_process_fault(leader, Blow::Kill, Duration::from_millis(LAB_MS_MAX.into())).await?;
+        cluster
+            .inject_process_fault(leader, Blow::Kill, Duration::from_millis(LAB_MS_MAX.into()))
+            .await?;
     }
     let living = app.for_background(&endpoints);
-    app.set_interrupt_message(Some("interrupted; its video is left: vsctl ls --filter tag=lab=consensus".to_owned()));
+    app.set_interrupt_message(Some(
+        "interrupted; its video is left: vsctl ls --filter tag=lab=consensus".to_owned(),
+    ));
     let played: Result<Steps, Failure> = async {
-        let video = Box::pin(upload_ready_video(clips.next()?, "vsctl lab", "lab=consensus", &living)).await?;
+        let video =
+            Box::pin(upload_ready_video(clips.next()?, "vsctl lab", "lab=consensus", &living))
+                .await?;
         let edits = edit(scenario, &video, &nodes, &living).await;
         tokio::time::sleep(SETTLE_TIME).await;
         let recorded = recorded_steps(&nodes, 0, app).await;
@@ -131,11 +145,19 @@ pub(crate) async fn run(ConsensusArgs { scenario }: ConsensusArgs, app: &App) ->
     Ok(Exit::Ok)
 }
 
-async fn recorded_steps(nodes: &[(NodeId, Client)], for_ms: u32, app: &App) -> Result<Steps, Failure> {
+async fn recorded_steps(
+    nodes: &[(NodeId, Client)],
+    for_ms: u32,
+    app: &App,
+) -> Result<Steps, Failure> {
     let mut steps = Steps::new();
     for (id, client) in nodes {
-        let answer =
-            app.call_node("RecordSteps", client.fault().record_steps(v1::RecordStepsRequest { for_ms })).await?;
+        let answer = app
+            .call_node(
+                "RecordSteps",
+                client.fault().record_steps(v1::RecordStepsRequest { for_ms }),
+            )
+            .await?;
         steps.extend(answer.items.into_iter().map(|step| (id.to_string(), step)));
     }
     Ok(steps)
@@ -146,11 +168,22 @@ fn own_step(kind: &str, peer: NodeId, detail: &str) -> (String, Step) {
     let at_us = UNIX_EPOCH.elapsed().map_or(0, |since| since.as_micros().try_into().unwrap_or(0));
     (
         "client".to_owned(),
-        Step { at_us, kind: kind.to_owned(), peer: Some(peer.0), detail: detail.to_owned(), ..Step::default() },
+        Step {
+            at_us,
+            kind: kind.to_owned(),
+            peer: Some(peer.0),
+            detail: detail.to_owned(),
+            ..Step::default()
+        },
     )
 }
 
-async fn edit(scenario: Scenario, video: &str, nodes: &[(NodeId, Client)], app: &App) -> Result<Steps, Failure> {
+async fn edit(
+    scenario: Scenario,
+    video: &str,
+    nodes: &[(NodeId, Client)],
+    app: &App,
+) -> Result<Steps, Failure> {
     let (edits, if_revision) = match scenario {
         Scenario::Concurrent => (3, 0),
         Scenario::Conflict => (2, app.load_manifest(video).await?.video.revision),
@@ -172,13 +205,18 @@ async fn edit(scenario: Scenario, video: &str, nodes: &[(NodeId, Client)], app: 
             Err(failure) => Err(failure),
         }
     };
-    Ok(join_all(nodes.iter().take(edits).map(one)).await.into_iter().collect::<Result<Vec<_>, _>>()?.concat())
+    Ok(join_all(nodes.iter().take(edits).map(one))
+        .await
+        .into_iter()
+        .collect::<Result<Vec<_>, _>>()?
+        .concat())
 }
 
 /// The election, the first chunk and the entries of the edits; not heartbeats and other commands.
 fn rows(mut steps: Steps) -> Vec<StepRow> {
     steps.sort_by_key(|(_, step)| step.at_us);
-    let chunk = steps.iter().find(|(_, step)| step.kind == "put").map(|(_, step)| step.chunk.clone());
+    let chunk =
+        steps.iter().find(|(_, step)| step.kind == "put").map(|(_, step)| step.chunk.clone());
     let edits: Vec<_> = steps
         .iter()
         .filter(|(_, step)| step.detail == EDIT_COMMAND)
@@ -193,8 +231,10 @@ fn rows(mut steps: Steps) -> Vec<StepRow> {
             _ if node == "client" || !step.entries.is_empty() => "raft",
             _ => continue,
         };
-        let earlier = rows.iter().filter(|row| row.kind == step.kind && row.entries == step.entries).count();
-        let (at_us, text) = (step.at_us - *starts.entry(part).or_insert(step.at_us), describe(&step, earlier));
+        let earlier =
+            rows.iter().filter(|row| row.kind == step.kind && row.entries == step.entries).count();
+        let (at_us, text) =
+            (step.at_us - *starts.entry(part).or_insert(step.at_us), describe(&step, earlier));
         rows.push(StepRow {
             part,
             at_us,
@@ -219,7 +259,9 @@ fn describe(step: &Step, earlier: usize) -> String {
             earlier + 1,
             if earlier == 1 { ", a quorum" } else { "" }
         ),
-        "failed" => format!("cannot write it to {peer}: {}", detail.rsplit(": ").next().unwrap_or_default()),
+        "failed" => {
+            format!("cannot write it to {peer}: {}", detail.rsplit(": ").next().unwrap_or_default())
+        }
         "vote" => format!("asked {peer} for its vote: {detail}"),
         "append" => format!("appends the edit to its log as entry {entries}"),
         "send" => format!("sends entry {entries} to {peer}, as leader of {detail}"),

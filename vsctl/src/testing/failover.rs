@@ -14,8 +14,8 @@ use vs_wire::v1::{self, Blow};
 use super::{
     cluster::Cluster,
     report::{
-        self, FAILOVERS, FailoverPlanRow, FailoverReport, FailoverRow, GuaranteeRow, PLANNED_FAILOVERS, duration,
-        exit_for_verdicts, render_failover,
+        self, FAILOVERS, FailoverPlanRow, FailoverReport, FailoverRow, GuaranteeRow,
+        PLANNED_FAILOVERS, duration, exit_for_verdicts, render_failover,
     },
     verdict::Verdict,
 };
@@ -92,13 +92,19 @@ pub(crate) async fn run(args: FailoverArgs, app: &App) -> anyhow::Result<Exit> {
     cluster.check_size()?;
     if app.dry_run {
         let (fault, downtime) = (args.fault.name(), human_duration(LEADER_DOWNTIME));
-        app.print_plan(&format!("plan: {fault} the leader {} times, for {downtime} each", args.times));
-        let plan = FailoverPlanRow { blow: fault, times: args.times, away_ms: millis(LEADER_DOWNTIME) };
+        app.print_plan(&format!(
+            "plan: {fault} the leader {} times, for {downtime} each",
+            args.times
+        ));
+        let plan =
+            FailoverPlanRow { blow: fault, times: args.times, away_ms: millis(LEADER_DOWNTIME) };
         output::data(&app.style, &PLANNED_FAILOVERS, &plan)?;
         return Ok(Exit::Ok);
     }
     let _lock = cluster.lock()?;
-    app.set_interrupt_message(Some("interrupted; a node that is down comes back within seconds".to_owned()));
+    app.set_interrupt_message(Some(
+        "interrupted; a node that is down comes back within seconds".to_owned(),
+    ));
     let mut failovers = Vec::new();
     for nth in 1..=args.times {
         let failover = fail_over(&cluster, args.fault).await?;
@@ -127,9 +133,13 @@ pub(super) async fn failover_time(cluster: &Cluster) -> Result<Duration, Failure
 /// Waits for a healthy cluster, takes its leader down, and measures until other nodes answer.
 async fn fail_over(cluster: &Cluster, fault: LeaderFault) -> Result<Failover, Failure> {
     cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
-    let leader = cluster.leader().await.ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
+    let leader = cluster
+        .leader()
+        .await
+        .ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
     // clients that are connected already
-    let (writer, reader) = (FailoverClient::new(cluster.endpoints()), FailoverClient::new(cluster.endpoints()));
+    let (writer, reader) =
+        (FailoverClient::new(cluster.endpoints()), FailoverClient::new(cluster.endpoints()));
     tokio::try_join!(first_write(&writer), first_read(&reader))?;
     cluster.inject_process_fault(leader, fault.into(), LEADER_DOWNTIME).await?;
     let began = Instant::now();
@@ -160,14 +170,20 @@ async fn first_read(cluster: &FailoverClient) -> Result<(), Failure> {
 
 fn verdict(failovers: &[Failover], pause_max: Duration) -> Verdict {
     let slow = |what: &str, took: Duration, leader: &str| {
-        (took > pause_max).then(|| format!("first {what} {} after {leader} went down", human_duration(took)))
+        (took > pause_max)
+            .then(|| format!("first {what} {} after {leader} went down", human_duration(took)))
     };
     let late = failovers.iter().flat_map(|failover| {
         let Failover { leader, write, read } = failover;
         [slow("write", *write, leader), slow("read", *read, leader)].into_iter().flatten()
     });
     let why: Vec<_> = late.collect();
-    Verdict { id: "AVL-2", promise: "metadata writes and reads resume within seconds", held: Some(why.is_empty()), why }
+    Verdict {
+        id: "AVL-2",
+        promise: "metadata writes and reads resume within seconds",
+        held: Some(why.is_empty()),
+        why,
+    }
 }
 
 fn report(failovers: &[Failover], fault: LeaderFault, verdict: &Verdict) -> FailoverReport {
@@ -177,7 +193,8 @@ fn report(failovers: &[Failover], fault: LeaderFault, verdict: &Verdict) -> Fail
         write_ms: millis(failover.write),
         read_ms: millis(failover.read),
     };
-    let (write, read) = (spread(failovers, |failover| failover.write), spread(failovers, |failover| failover.read));
+    let (write, read) =
+        (spread(failovers, |failover| failover.write), spread(failovers, |failover| failover.read));
     FailoverReport {
         outcome: report::outcome(std::slice::from_ref(verdict)),
         blow: fault.name(),

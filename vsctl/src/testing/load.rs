@@ -81,7 +81,13 @@ impl LoadGenerator {
 
     /// Runs all clients until [`stop`](Self::stop).
     pub(crate) async fn run(&self) {
-        let register = self.oracle.borrow().videos.first().map(|video| video.video.clone()).unwrap_or_default();
+        let register = self
+            .oracle
+            .borrow()
+            .videos
+            .first()
+            .map(|video| video.video.clone())
+            .unwrap_or_default();
         tokio::join!(
             self.upload_loop(),
             self.download_loop(),
@@ -120,9 +126,14 @@ impl LoadGenerator {
             self.record(Operation::Upload, OperationResult::from_failure(&failure));
             return Err(failure);
         }
-        let Some(video) = outcome.session.map(|session| session.video).filter(|video| !video.is_empty()) else {
+        let Some(video) =
+            outcome.session.map(|session| session.video).filter(|video| !video.is_empty())
+        else {
             self.record(Operation::Upload, OperationResult::Unknown);
-            return Err(Failure::new(ErrorCode::Internal, "an upload was acknowledged without the id of its video"));
+            return Err(Failure::new(
+                ErrorCode::Internal,
+                "an upload was acknowledged without the id of its video",
+            ));
         };
         let acknowledged = AcknowledgedVideo { video, sha256: outcome.sha256.unwrap_or_default() };
         self.oracle.borrow_mut().videos.push(acknowledged);
@@ -153,7 +164,13 @@ impl LoadGenerator {
             if self.is_over.get() {
                 return;
             }
-            let next = self.oracle.borrow().videos.get(opened.len()).filter(|_| opened.len() < PLAYED_MAX).cloned();
+            let next = self
+                .oracle
+                .borrow()
+                .videos
+                .get(opened.len())
+                .filter(|_| opened.len() < PLAYED_MAX)
+                .cloned();
             if let Some(video) = next
                 && let Ok(video) = self.open(&video).await
             {
@@ -183,21 +200,25 @@ impl LoadGenerator {
     }
 
     async fn hash_original(&self, video: &str) -> Result<String, Failure> {
-        let reader =
-            VideoReader::new(VideoManifest::load_from(&self.cluster, video, false, CALL_TIMEOUT).await?, false);
+        let reader = VideoReader::new(
+            VideoManifest::load_from(&self.cluster, video, false, CALL_TIMEOUT).await?,
+            false,
+        );
         let mut hasher = Hasher::default();
         let manifest = reader.manifest();
-        let track = manifest
-            .track(ORIGINAL_TRACK)
-            .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("video {video} has no original")))?;
+        let track = manifest.track(ORIGINAL_TRACK).ok_or_else(|| {
+            Failure::new(ErrorCode::NotFound, format!("video {video} has no original"))
+        })?;
         self.read(&reader, track, |bytes| hasher.update(bytes)).await?;
         Ok(hasher.finish().to_string())
     }
 
     /// Reads all metadata that is needed to play a video.
     async fn open(&self, video: &AcknowledgedVideo) -> Result<(VideoReader, Vec<Part>), Failure> {
-        let reader =
-            VideoReader::new(VideoManifest::load_from(&self.cluster, &video.video, true, CALL_TIMEOUT).await?, true);
+        let reader = VideoReader::new(
+            VideoManifest::load_from(&self.cluster, &video.video, true, CALL_TIMEOUT).await?,
+            true,
+        );
         let mut parts = Vec::new();
         for track in reader.manifest().tracks.iter().filter(|track| track.name != ORIGINAL_TRACK) {
             for no in part_indexes(track) {
@@ -207,7 +228,12 @@ impl LoadGenerator {
         Ok((reader, parts))
     }
 
-    async fn read(&self, reader: &VideoReader, track: &Track, mut take: impl FnMut(&[u8])) -> Result<(), Failure> {
+    async fn read(
+        &self,
+        reader: &VideoReader,
+        track: &Track,
+        mut take: impl FnMut(&[u8]),
+    ) -> Result<(), Failure> {
         for no in part_indexes(track) {
             let part = reader.part(&track.name, no).await?;
             self.chunks_of(reader, &part, &mut take).await?;
@@ -215,7 +241,12 @@ impl LoadGenerator {
         Ok(())
     }
 
-    async fn chunks_of(&self, reader: &VideoReader, part: &Part, mut take: impl FnMut(&[u8])) -> Result<(), Failure> {
+    async fn chunks_of(
+        &self,
+        reader: &VideoReader,
+        part: &Part,
+        mut take: impl FnMut(&[u8]),
+    ) -> Result<(), Failure> {
         for chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
             let read = reader.chunk(&self.chunks, part, chunk).await;
             self.record(
@@ -237,13 +268,16 @@ impl LoadGenerator {
                 description: Some(number.to_string()),
                 ..v1::EditVideoRequest::default()
             };
-            let edit = |client: Client, request| async move { client.meta().edit_video(request).await };
+            let edit =
+                |client: Client, request| async move { client.meta().edit_video(request).await };
             match self.session.mutate(CALL_TIMEOUT, request, edit).await {
                 Ok(_) => {
                     self.oracle.borrow_mut().acknowledge_write(number);
                     self.record(Operation::Write, OperationResult::Acknowledged);
                 }
-                Err(failure) => self.record(Operation::Write, OperationResult::from_failure(&failure)),
+                Err(failure) => {
+                    self.record(Operation::Write, OperationResult::from_failure(&failure))
+                }
             }
             tokio::time::sleep(CALL_PAUSE).await;
         }
@@ -252,11 +286,16 @@ impl LoadGenerator {
     async fn read_loop(&self, register: &str) {
         while !self.is_over.get() {
             let floor = self.oracle.borrow().last_acknowledged_write();
-            let request = v1::GetVideoRequest { video: register.to_owned(), ..v1::GetVideoRequest::default() };
-            let get = |client: Client, request| async move { client.meta().get_video(request).await };
+            let request = v1::GetVideoRequest {
+                video: register.to_owned(),
+                ..v1::GetVideoRequest::default()
+            };
+            let get =
+                |client: Client, request| async move { client.meta().get_video(request).await };
             match self.cluster.query(CALL_TIMEOUT, request, get).await {
                 Ok(answer) => {
-                    let description = answer.value.video.map(|video| video.description).unwrap_or_default();
+                    let description =
+                        answer.value.video.map(|video| video.description).unwrap_or_default();
                     self.oracle.borrow_mut().check_read(floor, description.parse().unwrap_or(0));
                     self.record(Operation::Read, OperationResult::Acknowledged);
                 }
@@ -271,12 +310,15 @@ impl LoadGenerator {
         let mut page_token = String::new();
         loop {
             let request = v1::ListVideosRequest { page_token, ..v1::ListVideosRequest::default() };
-            let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+            let list =
+                |client: Client, request| async move { client.meta().list_videos(request).await };
             let page = self.cluster.query(CALL_TIMEOUT, request, list).await?.value;
             let is_of_lab = |tag: &v1::Tag| tag.key == TAG && tag.value == self.name;
             for video in page.items.into_iter().filter(|video| video.tags.iter().any(is_of_lab)) {
                 let request = v1::VideoRef { video: video.id, dry_run: false };
-                let purge = |client: Client, request| async move { client.meta().purge_video(request).await };
+                let purge = |client: Client, request| async move {
+                    client.meta().purge_video(request).await
+                };
                 self.session.mutate(CALL_TIMEOUT, request, purge).await?;
             }
             page_token = page.next_page_token;

@@ -58,7 +58,9 @@ async fn probe_chunk(member: &Member, manifest: &VideoManifest) -> Result<Option
         for chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
             // the first holder is certain to have it
             if manifest.holders(&part, chunk).iter().take(1).any(|holder| *holder == member.id) {
-                let read = chunks.get(&member.addr, manifest.asset, chunk.hash, STALL_TIMEOUT, |_, _| ()).await;
+                let read = chunks
+                    .get(&member.addr, manifest.asset, chunk.hash, STALL_TIMEOUT, |_, _| ())
+                    .await;
                 return match read {
                     Ok(_) => Ok(Some(true)),
                     Err(ChunkError::Absent { .. }) => Ok(None),

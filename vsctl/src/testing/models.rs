@@ -110,8 +110,11 @@ static SCHEMES: Schema = Schema {
 
 /// The sum over all sets of nodes that are up, without the chunk's own and too few to rebuild it.
 fn unreadable(scheme: Scheme, down: f64) -> f64 {
-    let chance =
-        |up: u32| (0..scheme.width()).map(|node| if up >> node & 1 == 1 { 1.0 - down } else { down }).product::<f64>();
+    let chance = |up: u32| {
+        (0..scheme.width())
+            .map(|node| if up >> node & 1 == 1 { 1.0 - down } else { down })
+            .product::<f64>()
+    };
     (0..1 << scheme.width())
         .filter(|up: &u32| up & 1 == 0 && (up.count_ones() as usize) < scheme.data_count())
         .map(chance)
@@ -123,6 +126,8 @@ pub(super) fn list_profiles(app: &App) -> anyhow::Result<Exit> {
 }
 
 pub(super) fn list_schemes(args: &RedundancyArgs, app: &App) -> anyhow::Result<Exit> {
-    let schemes = [Scheme::Replicate(1), Scheme::Replicate(2), Scheme::REPLICATED, Scheme::ERASURE_CODED];
-    output::list(&app.style, &SCHEMES, &schemes.map(|scheme| SchemeRow::new(scheme, args)), None).map(|()| Exit::Ok)
+    let schemes =
+        [Scheme::Replicate(1), Scheme::Replicate(2), Scheme::REPLICATED, Scheme::ERASURE_CODED];
+    output::list(&app.style, &SCHEMES, &schemes.map(|scheme| SchemeRow::new(scheme, args)), None)
+        .map(|()| Exit::Ok)
 }

@@ -23,7 +23,8 @@ pub(crate) enum Operation {
 }
 
 impl Operation {
-    pub(crate) const ALL: [Self; 5] = [Self::Upload, Self::Download, Self::Chunk, Self::Write, Self::Read];
+    pub(crate) const ALL: [Self; 5] =
+        [Self::Upload, Self::Download, Self::Chunk, Self::Write, Self::Read];
 }
 
 impl fmt::Display for Operation {
@@ -51,8 +52,9 @@ pub(crate) enum OperationResult {
 impl OperationResult {
     /// What a failure tells about the outcome of a change.
     pub(crate) fn from_failure(failure: &Failure) -> Self {
-        let is_refused = matches!(failure.code, ErrorCode::NoQuorum | ErrorCode::NotLeader | ErrorCode::Busy)
-            && failure.why.is_empty();
+        let is_refused =
+            matches!(failure.code, ErrorCode::NoQuorum | ErrorCode::NotLeader | ErrorCode::Busy)
+                && failure.why.is_empty();
         if failure.code.is_retryable() && !is_refused { Self::Unknown } else { Self::Failed }
     }
 }
@@ -149,7 +151,10 @@ impl Oracle {
     pub(crate) fn check_download(&mut self, video: &AcknowledgedVideo, sha256: &str) -> bool {
         let is_same = video.sha256 == sha256;
         if !is_same {
-            self.wrong.push(format!("video {} was read back as {sha256} instead of {}", video.video, video.sha256));
+            self.wrong.push(format!(
+                "video {} was read back as {sha256} instead of {}",
+                video.video, video.sha256
+            ));
         }
         is_same
     }
@@ -171,11 +176,22 @@ mod tests {
         }
         oracle.record(Operation::Write, OperationResult::Unknown, s(9));
         assert_eq!(oracle.longest_pause(Operation::Write, s(0), s(9)), s(5));
-        assert_eq!(oracle.longest_pause(Operation::Write, s(4), s(5)), s(5), "the whole pause counts");
-        assert_eq!(oracle.longest_pause(Operation::Write, s(7), s(8)), s(1), "earlier pauses do not count");
+        assert_eq!(
+            oracle.longest_pause(Operation::Write, s(4), s(5)),
+            s(5),
+            "the whole pause counts"
+        );
+        assert_eq!(
+            oracle.longest_pause(Operation::Write, s(7), s(8)),
+            s(1),
+            "earlier pauses do not count"
+        );
         assert_eq!(oracle.longest_pause(Operation::Write, s(8), s(30)), s(22), "no success since");
         assert_eq!(oracle.longest_pause(Operation::Chunk, s(0), s(30)), s(30), "no success at all");
-        assert_eq!(oracle.count(Operation::Write), OperationCounts { acknowledged: 4, failed: 0, unknown: 1 });
+        assert_eq!(
+            oracle.count(Operation::Write),
+            OperationCounts { acknowledged: 4, failed: 0, unknown: 1 }
+        );
     }
 
     #[test]

@@ -99,9 +99,12 @@ static FAULTS: Schema = Schema {
         Column::text("what", "DETAILS"),
         Column::custom("lasted_ms", "FOR", |fault, _| span(fault, "lasted_ms")).right(),
         Column::custom("mended_ms", "HEALED", show_recovery).right(),
-        Column::custom("write_pause_ms", "NO WRITE", |fault, _| pause(fault, "write_pause_ms")).right(),
-        Column::custom("read_pause_ms", "NO READ", |fault, _| pause(fault, "read_pause_ms")).right(),
-        Column::custom("chunk_pause_ms", "NO CHUNK", |fault, _| pause(fault, "chunk_pause_ms")).right(),
+        Column::custom("write_pause_ms", "NO WRITE", |fault, _| pause(fault, "write_pause_ms"))
+            .right(),
+        Column::custom("read_pause_ms", "NO READ", |fault, _| pause(fault, "read_pause_ms"))
+            .right(),
+        Column::custom("chunk_pause_ms", "NO CHUNK", |fault, _| pause(fault, "chunk_pause_ms"))
+            .right(),
     ],
 };
 
@@ -122,11 +125,16 @@ static OPERATIONS: Schema = Schema {
     columns: &[
         Column::text("operation", "OPERATION"),
         Column::custom("tried", "TRIED", |operation, _| count(operation, "tried")).right(),
-        Column::custom("acknowledged", "ACKNOWLEDGED", |operation, _| count(operation, "acknowledged")).right(),
+        Column::custom("acknowledged", "ACKNOWLEDGED", |operation, _| {
+            count(operation, "acknowledged")
+        })
+        .right(),
         Column::custom("failed", "FAILED", |operation, _| count(operation, "failed")).right(),
         Column::custom("unknown", "UNKNOWN", |operation, _| count(operation, "unknown")).right(),
-        Column::custom("longest_pause_ms", "LONGEST PAUSE", |operation, _| pause(operation, "longest_pause_ms"))
-            .right(),
+        Column::custom("longest_pause_ms", "LONGEST PAUSE", |operation, _| {
+            pause(operation, "longest_pause_ms")
+        })
+        .right(),
     ],
 };
 
@@ -170,7 +178,8 @@ pub(crate) struct FailoverPlanRow {
     pub(crate) away_ms: u64,
 }
 
-pub(crate) static PLANNED_FAILOVERS: Schema = Schema { id: "blow", keys: keys::<FailoverPlanRow>, columns: &[] };
+pub(crate) static PLANNED_FAILOVERS: Schema =
+    Schema { id: "blow", keys: keys::<FailoverPlanRow>, columns: &[] };
 
 /// The report of `lab failover`.
 #[derive(Debug, Default, Serialize)]
@@ -185,7 +194,8 @@ pub(crate) struct FailoverReport {
     pub(crate) promises: Vec<GuaranteeRow>,
 }
 
-pub(crate) static FAILOVERS: Schema = Schema { id: "outcome", keys: keys::<FailoverReport>, columns: &[] };
+pub(crate) static FAILOVERS: Schema =
+    Schema { id: "outcome", keys: keys::<FailoverReport>, columns: &[] };
 
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct FailoverRow {
@@ -201,8 +211,12 @@ static FAILOVER_ROWS: Schema = Schema {
     columns: &[
         Column::number("nth", "#"),
         Column::text("leader", "LEADER"),
-        Column::custom("write_ms", "FIRST WRITE", |row, _| format!("{} ms", number(row, "write_ms"))).right(),
-        Column::custom("read_ms", "FIRST READ", |row, _| format!("{} ms", number(row, "read_ms"))).right(),
+        Column::custom("write_ms", "FIRST WRITE", |row, _| {
+            format!("{} ms", number(row, "write_ms"))
+        })
+        .right(),
+        Column::custom("read_ms", "FIRST READ", |row, _| format!("{} ms", number(row, "read_ms")))
+            .right(),
     ],
 };
 
@@ -220,8 +234,13 @@ fn count(row: &Value, key: &str) -> String {
 
 fn show_nodes(fault: &Value, _: &Style) -> String {
     let nodes = fault["nodes"].as_array().into_iter().flatten();
-    let marked =
-        |node: &Value| if fault.get("leader") == Some(node) { display_value(node) + "*" } else { display_value(node) };
+    let marked = |node: &Value| {
+        if fault.get("leader") == Some(node) {
+            display_value(node) + "*"
+        } else {
+            display_value(node)
+        }
+    };
     nodes.map(marked).collect::<Vec<_>>().join(" ")
 }
 
@@ -262,7 +281,8 @@ pub(crate) fn render_chaos(report: &Value, style: &Style) -> String {
     if faults.iter().any(|fault| !fault["leader"].is_null()) {
         shown.push_str("* leader\n");
     }
-    shown = shown + "\n" + &output::table(style, &OPERATIONS, &operations) + "\n" + &guarantees(report);
+    shown =
+        shown + "\n" + &output::table(style, &OPERATIONS, &operations) + "\n" + &guarantees(report);
     let videos = |key| human::group_digits(number(report, key));
     shown.push_str(&format!(
         "\n{} of {} videos read back intact",
@@ -274,7 +294,8 @@ pub(crate) fn render_chaos(report: &Value, style: &Style) -> String {
 
 pub(crate) fn render_failover(report: &Value, style: &Style) -> String {
     let times = |of: &str| {
-        let [median, max] = ["median", "max"].map(|which| number(report, &format!("{of}_ms_{which}")));
+        let [median, max] =
+            ["median", "max"].map(|which| number(report, &format!("{of}_ms_{which}")));
         format!("first {of}: median {median} ms, at most {max} ms\n")
     };
     let table = output::table(style, &FAILOVER_ROWS, &rows(report, "failovers"));
@@ -322,7 +343,8 @@ mod tests {
 
     #[test]
     fn report_shows_faults_results_and_repro_command() {
-        let minority = MinorityProbe { node: "n2".to_owned(), reads_stale: true, ..MinorityProbe::default() };
+        let minority =
+            MinorityProbe { node: "n2".to_owned(), reads_stale: true, ..MinorityProbe::default() };
         let outcome = FaultOutcome {
             kind: FaultKind::Partition,
             began: Duration::from_secs(4),
@@ -340,7 +362,12 @@ mod tests {
         let why = vec!["n2, cut off, did not refuse a write with `no quorum`".to_owned()];
         let verdicts = [
             Verdict { id: "AVL-1", promise: "a minority refuses writes", held: Some(false), why },
-            Verdict { id: "DSK-1", promise: "a bad disk takes no node down", held: None, why: Vec::new() },
+            Verdict {
+                id: "DSK-1",
+                promise: "a bad disk takes no node down",
+                held: None,
+                why: Vec::new(),
+            },
         ];
         let oracle = Oracle::default();
         let report = ChaosReport {
@@ -396,11 +423,18 @@ again: vsctl lab chaos --seed 7
         };
         let oracle = Oracle::default();
         let faults = Schedule::new(1, FaultKind::value_variants(), 5).take(200);
-        let evidence =
-            Evidence { oracle: &oracle, faults: &[], lost_videos: &[], exited_nodes: &[], pause_max: Duration::ZERO };
+        let evidence = Evidence {
+            oracle: &oracle,
+            faults: &[],
+            lost_videos: &[],
+            exited_nodes: &[],
+            pause_max: Duration::ZERO,
+        };
         let report = ChaosReport {
             faults: faults.map(|fault| FaultRow::new(&record(fault), &oracle)).collect(),
-            operations: Operation::ALL.map(|op| OperationRow::new(op, &oracle, Duration::from_secs(3_600))).into(),
+            operations: Operation::ALL
+                .map(|op| OperationRow::new(op, &oracle, Duration::from_secs(3_600)))
+                .into(),
             promises: check_guarantees(&evidence).iter().map(GuaranteeRow::new).collect(),
             ..ChaosReport::default()
         };

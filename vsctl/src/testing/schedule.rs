@@ -35,7 +35,9 @@ pub(crate) enum FaultKind {
 
 impl fmt::Display for FaultKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.to_possible_value().as_ref().map_or("", clap::builder::PossibleValue::get_name))
+        f.write_str(
+            self.to_possible_value().as_ref().map_or("", clap::builder::PossibleValue::get_name),
+        )
     }
 }
 
@@ -116,7 +118,8 @@ impl Iterator for Schedule {
         let targets_max = if kind == FaultKind::Corrupt { 1 } else { max_faulty_nodes(self.nodes) };
         let count = random.between(1, targets_max as u64);
         targets.truncate(usize::try_from(count).unwrap_or(1));
-        let (targets_leader, duration_ms) = (random.between(0, 1) == 1, random.between(4_000, 7_000));
+        let (targets_leader, duration_ms) =
+            (random.between(0, 1) == 1, random.between(4_000, 7_000));
         let mut small = |from, to| u32::try_from(random.between(from, to)).unwrap_or(u32::MAX);
         let severity = match kind {
             FaultKind::Partition if small(0, 2) == 0 => Severity::OneWay,
@@ -127,7 +130,13 @@ impl Iterator for Schedule {
             FaultKind::Corrupt => Severity::Chunks { count: small(1, 5), seed: random.next() },
             _ => Severity::Plain,
         };
-        Some(PlannedFault { kind, targets, targets_leader, duration: Duration::from_millis(duration_ms), severity })
+        Some(PlannedFault {
+            kind,
+            targets,
+            targets_leader,
+            duration: Duration::from_millis(duration_ms),
+            severity,
+        })
     }
 }
 
@@ -170,17 +179,28 @@ mod tests {
             for fault in &faults {
                 let targets: BTreeSet<_> = fault.targets.iter().collect();
                 assert_eq!(targets.len(), fault.targets.len(), "{fault:?}");
-                assert!(!targets.is_empty() && targets.len() <= 2 && 2 * targets.len() < nodes, "{fault:?}");
+                assert!(
+                    !targets.is_empty() && targets.len() <= 2 && 2 * targets.len() < nodes,
+                    "{fault:?}"
+                );
                 assert!(targets.iter().all(|target| **target < nodes), "{fault:?}");
-                assert!(fault.kind != FaultKind::Corrupt || targets.len() == 1, "the other replicas stay intact");
+                assert!(
+                    fault.kind != FaultKind::Corrupt || targets.len() == 1,
+                    "the other replicas stay intact"
+                );
             }
             for turn in faults.chunks(kinds.len()) {
-                let kinds_of_turn: BTreeSet<_> = turn.iter().map(|fault| fault.kind.to_string()).collect();
+                let kinds_of_turn: BTreeSet<_> =
+                    turn.iter().map(|fault| fault.kind.to_string()).collect();
                 assert_eq!(kinds_of_turn.len(), kinds.len());
             }
-            assert!(nodes < 5 || faults.iter().any(|fault| fault.targets.len() == 2), "as many as may be");
             assert!(
-                faults.iter().any(|fault| fault.targets_leader) && faults.iter().any(|fault| !fault.targets_leader)
+                nodes < 5 || faults.iter().any(|fault| fault.targets.len() == 2),
+                "as many as may be"
+            );
+            assert!(
+                faults.iter().any(|fault| fault.targets_leader)
+                    && faults.iter().any(|fault| !fault.targets_leader)
             );
         }
         assert_eq!([1, 2, 3, 4, 5, 16].map(max_faulty_nodes), [0, 0, 1, 1, 2, 2]);
@@ -188,7 +208,8 @@ mod tests {
 
     #[test]
     fn same_seed_gives_same_schedule() {
-        let faults = |seed| Schedule::new(seed, FaultKind::value_variants(), 5).take(50).collect::<Vec<_>>();
+        let faults =
+            |seed| Schedule::new(seed, FaultKind::value_variants(), 5).take(50).collect::<Vec<_>>();
         assert_eq!(faults(1), faults(1));
         assert_ne!(faults(1), faults(2));
     }

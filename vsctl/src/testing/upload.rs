@@ -17,8 +17,15 @@ use crate::{
 };
 
 /// Returns the id of the video.
-pub(super) async fn upload_ready_video(path: PathBuf, title: &str, tag: &str, app: &App) -> Result<String, Failure> {
-    let outcome = upload_test_video(path, title.to_owned(), vs_wire::parse_tag(tag), WaitUntil::Ready, app).await;
+pub(super) async fn upload_ready_video(
+    path: PathBuf,
+    title: &str,
+    tag: &str,
+    app: &App,
+) -> Result<String, Failure> {
+    let outcome =
+        upload_test_video(path, title.to_owned(), vs_wire::parse_tag(tag), WaitUntil::Ready, app)
+            .await;
     outcome.failure.map_or(Ok(outcome.session.unwrap_or_default().video), Err)
 }
 
@@ -54,5 +61,6 @@ pub(super) async fn upload_test_video(
         session: None,
         roots: Vec::new(),
     };
-    upload_file(&Input::File(path, Vec::new()), false, &transfer, &app.progress_reporter(), app).await
+    upload_file(&Input::File(path, Vec::new()), false, &transfer, &app.progress_reporter(), app)
+        .await
 }

@@ -72,7 +72,8 @@ impl Verdict {
 
 /// Whether at least one guarantee was tested, and none was violated.
 pub(crate) fn all_held(verdicts: &[Verdict]) -> bool {
-    verdicts.iter().all(|verdict| verdict.held != Some(false)) && verdicts.iter().any(|verdict| verdict.held.is_some())
+    verdicts.iter().all(|verdict| verdict.held != Some(false))
+        && verdicts.iter().any(|verdict| verdict.held.is_some())
 }
 
 pub(crate) fn check_guarantees(evidence: &Evidence<'_>) -> Vec<Verdict> {
@@ -92,18 +93,37 @@ fn durable(evidence: &Evidence<'_>) -> Verdict {
         violations.push("no upload was acknowledged".to_owned());
     }
     let late = evidence.faults.iter().filter(|fault| fault.recovered_after.is_none());
-    violations.extend(late.map(|fault| format!("not everything was recovered after {} in time", fault_label(fault))));
-    Verdict::new("DUR-1", "acknowledged uploads can be read back, and repair finishes", true, violations)
+    violations.extend(
+        late.map(|fault| {
+            format!("not everything was recovered after {} in time", fault_label(fault))
+        }),
+    );
+    Verdict::new(
+        "DUR-1",
+        "acknowledged uploads can be read back, and repair finishes",
+        true,
+        violations,
+    )
 }
 
 fn intact(evidence: &Evidence<'_>) -> Verdict {
     let has_read = evidence.oracle.count(Operation::Chunk).acknowledged > 0;
-    Verdict::new("INT-1", "no reader is given other bytes than those uploaded", has_read, evidence.oracle.wrong.clone())
+    Verdict::new(
+        "INT-1",
+        "no reader is given other bytes than those uploaded",
+        has_read,
+        evidence.oracle.wrong.clone(),
+    )
 }
 
 fn linearizable(evidence: &Evidence<'_>) -> Verdict {
     let has_read = evidence.oracle.count(Operation::Read).acknowledged > 0;
-    Verdict::new("CON-1", "reads show every change acknowledged before", has_read, evidence.oracle.stale.clone())
+    Verdict::new(
+        "CON-1",
+        "reads show every change acknowledged before",
+        has_read,
+        evidence.oracle.stale.clone(),
+    )
 }
 
 fn minority_behaves(evidence: &Evidence<'_>) -> Verdict {
@@ -115,7 +135,8 @@ fn minority_behaves(evidence: &Evidence<'_>) -> Verdict {
             (!reads_stale, "answered no stale read"),
             (!refuses_writes, "did not refuse a write with `no quorum`"),
         ];
-        let errors = if errors.is_empty() { String::new() } else { format!(": {}", errors.join(", ")) };
+        let errors =
+            if errors.is_empty() { String::new() } else { format!(": {}", errors.join(", ")) };
         let violations = violations.into_iter().filter(|(is_violated, _)| *is_violated);
         violations.map(move |(_, what)| format!("{node}, cut off, {what}{errors}"))
     });
@@ -124,7 +145,10 @@ fn minority_behaves(evidence: &Evidence<'_>) -> Verdict {
 }
 
 fn available(evidence: &Evidence<'_>) -> Verdict {
-    let dead = evidence.faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Crash | FaultKind::Freeze));
+    let dead = evidence
+        .faults
+        .iter()
+        .filter(|fault| matches!(fault.kind, FaultKind::Crash | FaultKind::Freeze));
     Verdict::new(
         "AVL-2",
         "nodes die or freeze: reads go on, writes resume within seconds",
@@ -135,11 +159,17 @@ fn available(evidence: &Evidence<'_>) -> Verdict {
 
 fn tolerates_bad_disks(evidence: &Evidence<'_>) -> Verdict {
     use super::schedule::FaultKind::{Corrupt, FullDisk, ReadError, SlowDisk};
-    let bad = evidence.faults.iter().filter(|fault| matches!(fault.kind, SlowDisk | FullDisk | ReadError | Corrupt));
+    let bad = evidence
+        .faults
+        .iter()
+        .filter(|fault| matches!(fault.kind, SlowDisk | FullDisk | ReadError | Corrupt));
     let mut broken: Vec<_> = bad.clone().flat_map(|fault| stalls_during(evidence, fault)).collect();
     let left = bad.clone().filter(|fault| fault.recovered_after.is_none());
-    broken.extend(left.map(|fault| format!("chunks are still damaged after {}", fault_label(fault))));
-    broken.extend(evidence.exited_nodes.iter().map(|ended| format!("a node exited by itself: {ended}")));
+    broken
+        .extend(left.map(|fault| format!("chunks are still damaged after {}", fault_label(fault))));
+    broken.extend(
+        evidence.exited_nodes.iter().map(|ended| format!("a node exited by itself: {ended}")),
+    );
     let promise = "a bad disk stops no node and no client, and damage is repaired";
     Verdict::new("DSK-1", promise, bad.clone().next().is_some(), broken)
 }
@@ -150,7 +180,11 @@ fn stalls_during(evidence: &Evidence<'_>, fault: &FaultOutcome) -> Vec<String> {
     let longest = [Operation::Chunk, Operation::Read, Operation::Write]
         .map(|op| (op, evidence.oracle.longest_pause(op, from, to)));
     let too_long = longest.into_iter().filter(|(_, pause)| *pause > evidence.pause_max);
-    too_long.map(|(op, pause)| format!("no {op} for {} with {}", human_duration(pause), fault_label(fault))).collect()
+    too_long
+        .map(|(op, pause)| {
+            format!("no {op} for {} with {}", human_duration(pause), fault_label(fault))
+        })
+        .collect()
 }
 
 fn fault_label(fault: &FaultOutcome) -> String {
@@ -167,7 +201,13 @@ mod tests {
     }
 
     fn outcome(kind: FaultKind) -> FaultOutcome {
-        FaultOutcome { kind, began: s(10), cleared_at: s(15), recovered_after: Some(s(2)), minority: Vec::new() }
+        FaultOutcome {
+            kind,
+            began: s(10),
+            cleared_at: s(15),
+            recovered_after: Some(s(2)),
+            minority: Vec::new(),
+        }
     }
 
     /// A minute without any failure.
@@ -175,7 +215,9 @@ mod tests {
         let mut oracle = Oracle::default();
         oracle.videos.push(AcknowledgedVideo { video: "v".to_owned(), sha256: "ab".to_owned() });
         for at in 0..60 {
-            Operation::ALL.into_iter().for_each(|op| oracle.record(op, OperationResult::Acknowledged, s(at)));
+            Operation::ALL
+                .into_iter()
+                .for_each(|op| oracle.record(op, OperationResult::Acknowledged, s(at)));
         }
         oracle
     }
@@ -186,10 +228,17 @@ mod tests {
         lost: &[String],
         ended: &[String],
     ) -> Vec<(&'static str, Option<bool>)> {
-        let verdicts =
-            check_guarantees(&Evidence { oracle, faults, lost_videos: lost, exited_nodes: ended, pause_max: s(4) });
+        let verdicts = check_guarantees(&Evidence {
+            oracle,
+            faults,
+            lost_videos: lost,
+            exited_nodes: ended,
+            pause_max: s(4),
+        });
         assert_eq!(all_held(&verdicts), verdicts.iter().all(|verdict| verdict.held != Some(false)));
-        assert!(verdicts.iter().all(|verdict| (verdict.held == Some(false)) != verdict.why.is_empty()));
+        assert!(
+            verdicts.iter().all(|verdict| (verdict.held == Some(false)) != verdict.why.is_empty())
+        );
         verdicts.iter().map(|verdict| (verdict.id, verdict.held)).collect()
     }
 
@@ -224,13 +273,21 @@ mod tests {
         assert_eq!(broken_after(|oracle| oracle.videos.clear()), ["DUR-1"]);
         assert_eq!(broken_after(|oracle| oracle.wrong.push("x".to_owned())), ["INT-1"]);
         assert_eq!(broken_after(|oracle| oracle.stale.push("x".to_owned())), ["CON-1"]);
-        assert_eq!(broken(&judge(&healthy, &[outcome(FaultKind::FullDisk)], &[], &violation)), ["DSK-1"]);
+        assert_eq!(
+            broken(&judge(&healthy, &[outcome(FaultKind::FullDisk)], &[], &violation)),
+            ["DSK-1"]
+        );
         let unrepaired = FaultOutcome { recovered_after: None, ..outcome(FaultKind::Corrupt) };
         assert_eq!(broken(&judge(&healthy, &[unrepaired], &[], &[])), ["DUR-1", "DSK-1"]);
 
-        let good =
-            MinorityProbe { serves_chunks: None, reads_stale: true, refuses_writes: true, ..MinorityProbe::default() };
-        let of = |minority| [FaultOutcome { minority: vec![minority], ..outcome(FaultKind::Partition) }];
+        let good = MinorityProbe {
+            serves_chunks: None,
+            reads_stale: true,
+            refuses_writes: true,
+            ..MinorityProbe::default()
+        };
+        let of =
+            |minority| [FaultOutcome { minority: vec![minority], ..outcome(FaultKind::Partition) }];
         assert_eq!(broken(&judge(&healthy, &of(good.clone()), &[], &[])), Vec::<&str>::new());
         for bad in [
             MinorityProbe { serves_chunks: Some(false), ..good.clone() },
@@ -246,7 +303,9 @@ mod tests {
         let mut slow = Oracle::default();
         slow.videos.push(AcknowledgedVideo { video: "v".to_owned(), sha256: "ab".to_owned() });
         for at in (0..12).chain(17..60) {
-            Operation::ALL.into_iter().for_each(|op| slow.record(op, OperationResult::Acknowledged, s(at)));
+            Operation::ALL
+                .into_iter()
+                .for_each(|op| slow.record(op, OperationResult::Acknowledged, s(at)));
         }
         for (kind, ids) in [
             (FaultKind::Crash, &["AVL-2"][..]),

@@ -24,7 +24,10 @@ voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
     let object = fake.run(&["cluster", "status", "--json"]).await.json();
     assert_eq!(keys(&object), "leader term quorum voters members");
-    assert_eq!(keys(&object["members"][0]), "id addr state term last commit applied match lag heartbeat_ms");
+    assert_eq!(
+        keys(&object["members"][0]),
+        "id addr state term last commit applied match lag heartbeat_ms"
+    );
     assert_eq!((&object["leader"], &object["members"][0]["match"]), (&json!("n1"), &Value::Null));
     fake.state().cluster.leader = None;
     assert_eq!(fake.run(&["cluster", "show", "--json"]).await.json()["leader"], Value::Null);
@@ -43,7 +46,12 @@ async fn without_quorum_only_stale_reads_work() {
     let fake = FakeDaemon::start().await;
     fake.add_video("8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35", "Big Buck Bunny", 12);
     fake.state().no_quorum = true;
-    for args in [&["cluster", "status"][..], &["ls"], &["rm", "8f3c"], &["node", "set", "n2", "--weight", "2"]] {
+    for args in [
+        &["cluster", "status"][..],
+        &["ls"],
+        &["rm", "8f3c"],
+        &["node", "set", "n2", "--weight", "2"],
+    ] {
         let refused = fake.run(args).await;
         assert_eq!((refused.exit, refused.stdout.as_str()), (Some(7), ""), "{args:?}: {refused:?}");
         let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     [VS-E0701]\n  \
@@ -51,10 +59,17 @@ async fn without_quorum_only_stale_reads_work() {
                         hint: reads still work with --stale; see `vsctl help consistency`\n";
         assert_eq!(refused.stderr, expected, "{args:?}");
     }
-    for args in [&["--stale", "cluster", "status"][..], &["ls", "--stale"], &["node", "show", "n2", "--stale"]] {
+    for args in [
+        &["--stale", "cluster", "status"][..],
+        &["ls", "--stale"],
+        &["node", "show", "n2", "--stale"],
+    ] {
         let output = fake.run(args).await;
         assert_eq!(output.exit, Some(0), "{args:?}: {output:?}");
-        assert!(output.stderr.contains("stale: ") && output.stderr.contains("120ms ago"), "{args:?}: {output:?}");
+        assert!(
+            output.stderr.contains("stale: ") && output.stderr.contains("120ms ago"),
+            "{args:?}: {output:?}"
+        );
     }
     assert!(fake.state().change_seqs.is_empty());
     // An endpoint in the majority makes it succeed.
@@ -69,10 +84,18 @@ async fn help_finds_topics() {
     for args in [&["help", "consistency"][..], &["consistency"]] {
         let output = run_command(vsctl(home.path(), args)).await;
         assert_eq!(output.exit, Some(0), "{output:?}");
-        assert!(output.stdout.contains("--stale") && output.stdout.contains("VS-E0701"), "{output:?}");
+        assert!(
+            output.stdout.contains("--stale") && output.stdout.contains("VS-E0701"),
+            "{output:?}"
+        );
         assert!(output.stdout.lines().all(|line| line.chars().count() <= 80), "{output:?}");
     }
-    assert!(run_command(vsctl(home.path(), &["--help"])).await.stdout.contains("vsctl help consistency"));
+    assert!(
+        run_command(vsctl(home.path(), &["--help"]))
+            .await
+            .stdout
+            .contains("vsctl help consistency")
+    );
 }
 
 #[tokio::test]
@@ -113,7 +136,8 @@ async fn snapshot_and_verify_print_a_row_per_node() {
     assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert!(partial.stdout.contains("n3        –        –  no answer within 2s"), "{partial:?}");
     assert!(
-        partial.stderr.contains("1 of 3 nodes made no snapshot") && partial.stderr.contains("  n3\n"),
+        partial.stderr.contains("1 of 3 nodes made no snapshot")
+            && partial.stderr.contains("  n3\n"),
         "{partial:?}"
     );
 
@@ -129,7 +153,10 @@ n3    yes         9  cdcdcdcdcdcd  abababababab  –
     fake.state().replicas[1].same = None;
     let unknown = fake.run(&["cluster", "verify"]).await;
     assert_eq!(unknown.exit, Some(9), "{unknown:?}");
-    assert!(unknown.stderr.contains("n2 did not answer") && unknown.stderr.contains("index 41"), "{unknown:?}");
+    assert!(
+        unknown.stderr.contains("n2 did not answer") && unknown.stderr.contains("index 41"),
+        "{unknown:?}"
+    );
     fake.state().replicas[2].same = Some(false);
     let other = fake.run(&["cluster", "verify", "--json"]).await;
     assert_eq!(other.exit, Some(8), "{other:?}");
@@ -173,7 +200,12 @@ n3 (voter)   127.0.0.1:3  metadata,storage  eu-3  up     0 B / 0 B       0      
 ";
     assert_eq!(listed.stdout, expected);
     let shown = fake.run(&["node", "show", "n2"]).await;
-    for line in ["n2  127.0.0.1:2  up\n", "  weight    1.0\n", "  last seen 12ms ago\n", "voter, follower, term 2"] {
+    for line in [
+        "n2  127.0.0.1:2  up\n",
+        "  weight    1.0\n",
+        "  last seen 12ms ago\n",
+        "voter, follower, term 2",
+    ] {
         assert!(shown.stdout.contains(line), "{line}: {shown:?}");
     }
     assert_eq!(fake.run(&["node", "get", "n2", "--json"]).await.json()["member"]["id"], "n2");
@@ -185,10 +217,17 @@ n3 (voter)   127.0.0.1:3  metadata,storage  eu-3  up     0 B / 0 B       0      
 
     let unconfirmed = fake.run(&["node", "rm", "n3"]).await;
     assert_eq!(unconfirmed.exit, Some(12), "{unconfirmed:?}");
-    assert_eq!(fake.run(&["node", "rm", "n3", "--dry-run"]).await.stdout, "plan: -n3 → nothing moves\n");
+    assert_eq!(
+        fake.run(&["node", "rm", "n3", "--dry-run"]).await.stdout,
+        "plan: -n3 → nothing moves\n"
+    );
     assert_eq!(fake.state().nodes[2].state, "up");
     let removed = fake.run(&["node", "delete", "n3", "-y"]).await;
-    assert_eq!((removed.exit, removed.stdout.as_str()), (Some(0), "✓ removed n3 (127.0.0.1:3)\n"), "{removed:?}");
+    assert_eq!(
+        (removed.exit, removed.stdout.as_str()),
+        (Some(0), "✓ removed n3 (127.0.0.1:3)\n"),
+        "{removed:?}"
+    );
     assert_eq!(fake.state().nodes[2].state, "out");
     let status = fake.run(&["status"]).await;
     assert!(status.stdout.contains("nodes     2 up · 1 out (n3)\n"), "{status:?}");

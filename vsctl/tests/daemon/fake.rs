@@ -21,7 +21,9 @@ use vs_core::{
 };
 use vs_wire::{
     CallId, failure_to_wire, status_from_failure,
-    v1::{self, SessionState, VideoStatus, admin_server, cluster_server, meta_server, upload_server},
+    v1::{
+        self, SessionState, VideoStatus, admin_server, cluster_server, meta_server, upload_server,
+    },
 };
 
 type Answer<T> = Result<Response<T>, Status>;
@@ -162,8 +164,8 @@ impl FakeDaemon {
         if state.no_quorum {
             return Err(no_quorum());
         }
-        let stamp =
-            CallId::from_metadata(request.metadata()).map_err(|error| Status::invalid_argument(error.to_string()))?;
+        let stamp = CallId::from_metadata(request.metadata())
+            .map_err(|error| Status::invalid_argument(error.to_string()))?;
         match stamp {
             None if dry_run => Ok(()),
             Some(stamp) if !dry_run && state.open_clients.contains(&stamp.client.to_string()) => {
@@ -191,14 +193,22 @@ impl FakeDaemon {
             [] => Err(Failure::new(ErrorCode::NotFound, format!("no video `{name}`"))),
             [video] => Ok(video.clone()),
             several => {
-                let mut failure = Failure::new(ErrorCode::Ambiguous, format!("`{name}` means several videos"));
-                failure.why.extend(several.iter().map(|video| format!("{}  {}", video.id, video.title)));
+                let mut failure =
+                    Failure::new(ErrorCode::Ambiguous, format!("`{name}` means several videos"));
+                failure
+                    .why
+                    .extend(several.iter().map(|video| format!("{}  {}", video.id, video.title)));
                 Err(failure)
             }
         }
     }
 
-    fn change(&self, name: &str, dry_run: bool, change: impl Fn(&mut v1::Video)) -> Answer<v1::Video> {
+    fn change(
+        &self,
+        name: &str,
+        dry_run: bool,
+        change: impl Fn(&mut v1::Video),
+    ) -> Answer<v1::Video> {
         let mut found = self.find(name).map_err(|failure| status_from_failure(&failure))?;
         change(&mut found);
         if !dry_run {
@@ -213,7 +223,10 @@ impl FakeDaemon {
     fn finish_spool(&self, upload: &str) -> Result<v1::Session, Failure> {
         let mut state = self.state();
         let refuse = state.refuse.clone();
-        let spool = state.spools.get_mut(upload).ok_or_else(|| Failure::new(ErrorCode::NotFound, "no such session"))?;
+        let spool = state
+            .spools
+            .get_mut(upload)
+            .ok_or_else(|| Failure::new(ErrorCode::NotFound, "no such session"))?;
         let session = &mut spool.session;
         session.sha256 = Hash::of(&spool.bytes).0.to_vec();
         session.size = spool.bytes.len() as u64;
@@ -223,7 +236,8 @@ impl FakeDaemon {
             session.set_state(SessionState::Rejected);
             return Ok(session.clone());
         }
-        session.video = format!("{}-0000-4000-8000-000000000000", &Hash::of(&spool.bytes).to_string()[..8]);
+        session.video =
+            format!("{}-0000-4000-8000-000000000000", &Hash::of(&spool.bytes).to_string()[..8]);
         session.duration_ms = 596_000;
         session.logical_bytes = session.size;
         session.physical_bytes = session.size * 3;
@@ -244,7 +258,10 @@ impl FakeDaemon {
 pub(crate) fn vsctl(home: &std::path::Path, args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_vsctl"));
     command.args(args).env_clear().kill_on_drop(true).stdin(std::process::Stdio::null());
-    command.env("HOME", home).env("XDG_STATE_HOME", home.join("state")).env("XDG_CONFIG_HOME", home.join("config"));
+    command
+        .env("HOME", home)
+        .env("XDG_STATE_HOME", home.join("state"))
+        .env("XDG_CONFIG_HOME", home.join("config"));
     command
 }
 
@@ -263,7 +280,10 @@ impl CommandOutput {
 }
 
 pub(crate) async fn run_command(mut command: Command) -> CommandOutput {
-    let output = tokio::time::timeout(Duration::from_secs(60), command.output()).await.expect("timed out").unwrap();
+    let output = tokio::time::timeout(Duration::from_secs(60), command.output())
+        .await
+        .expect("timed out")
+        .unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
     let Output { status, stdout, stderr } = output;
     CommandOutput { exit: status.code(), stdout: text(stdout), stderr: text(stderr) }
@@ -275,7 +295,10 @@ fn unused<T>() -> Answer<T> {
 
 #[tonic::async_trait]
 impl meta_server::Meta for FakeDaemon {
-    async fn list_videos(&self, request: Request<v1::ListVideosRequest>) -> Answer<v1::ListVideosResponse> {
+    async fn list_videos(
+        &self,
+        request: Request<v1::ListVideosRequest>,
+    ) -> Answer<v1::ListVideosResponse> {
         let request = request.into_inner();
         let age_ms = self.check_read(request.consistency())?;
         // Always pages of two: the client must not rely on the requested page size.
@@ -299,9 +322,14 @@ impl meta_server::Meta for FakeDaemon {
     }
 
     async fn get_video(&self, request: Request<v1::GetVideoRequest>) -> Answer<v1::VideoDetail> {
-        let video = self.find(&request.get_ref().video).map_err(|failure| status_from_failure(&failure))?;
+        let video =
+            self.find(&request.get_ref().video).map_err(|failure| status_from_failure(&failure))?;
         let redundancy = Some(v1::Redundancy { healthy: 4, ..v1::Redundancy::default() });
-        Ok(Response::new(v1::VideoDetail { video: Some(video), redundancy, ..v1::VideoDetail::default() }))
+        Ok(Response::new(v1::VideoDetail {
+            video: Some(video),
+            redundancy,
+            ..v1::VideoDetail::default()
+        }))
     }
 
     async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Answer<v1::Video> {
@@ -334,7 +362,10 @@ impl meta_server::Meta for FakeDaemon {
         Ok(Response::new(video))
     }
 
-    async fn open_client(&self, request: Request<v1::OpenClientRequest>) -> Answer<v1::OpenClientResponse> {
+    async fn open_client(
+        &self,
+        request: Request<v1::OpenClientRequest>,
+    ) -> Answer<v1::OpenClientResponse> {
         let mut state = self.state();
         if state.no_quorum {
             return Err(no_quorum());
@@ -343,7 +374,10 @@ impl meta_server::Meta for FakeDaemon {
         Ok(Response::new(v1::OpenClientResponse { seq: 0 }))
     }
 
-    async fn close_client(&self, request: Request<v1::CloseClientRequest>) -> Answer<v1::CloseClientResponse> {
+    async fn close_client(
+        &self,
+        request: Request<v1::CloseClientRequest>,
+    ) -> Answer<v1::CloseClientResponse> {
         self.state().open_clients.remove(&request.into_inner().client);
         Ok(Response::new(v1::CloseClientResponse {}))
     }
@@ -353,7 +387,10 @@ impl meta_server::Meta for FakeDaemon {
         self.manifest()
     }
 
-    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+    async fn add_track(
+        &self,
+        _: Request<v1::AddTrackRequest>,
+    ) -> Result<Response<v1::AddTrackResponse>, Status> {
         Err(Status::unimplemented("tested with real nodes"))
     }
 
@@ -379,12 +416,18 @@ impl meta_server::Meta for FakeDaemon {
         unused()
     }
 
-    async fn set_redundancy(&self, request: Request<v1::SetRedundancyRequest>) -> Answer<v1::RedundancyInfo> {
+    async fn set_redundancy(
+        &self,
+        request: Request<v1::SetRedundancyRequest>,
+    ) -> Answer<v1::RedundancyInfo> {
         self.check_write(&request, request.get_ref().dry_run)?;
         self.apply_redundancy(request.into_inner())
     }
 
-    async fn list_redundancy(&self, request: Request<v1::ListRedundancyRequest>) -> Answer<v1::ListRedundancyResponse> {
+    async fn list_redundancy(
+        &self,
+        request: Request<v1::ListRedundancyRequest>,
+    ) -> Answer<v1::ListRedundancyResponse> {
         let age_ms = self.check_read(request.get_ref().consistency())?;
         self.redundancies(request.get_ref(), age_ms)
     }
@@ -401,7 +444,10 @@ impl upload_server::Upload for FakeDaemon {
         let mut state = self.state();
         if state.is_full && !state.spools.contains_key(&request.upload) {
             let session = state.find_duplicate(&request).ok_or_else(|| {
-                status_from_failure(&Failure::new(ErrorCode::NoSpace, "the cluster has no room for it"))
+                status_from_failure(&Failure::new(
+                    ErrorCode::NoSpace,
+                    "the cluster has no room for it",
+                ))
             })?;
             return Ok(Response::new(v1::BeginResponse { session: Some(session) }));
         }
@@ -425,13 +471,21 @@ impl upload_server::Upload for FakeDaemon {
         Ok(Response::new(v1::BeginResponse { session: Some(spool.session.clone()) }))
     }
 
-    async fn append(&self, request: Request<Streaming<v1::AppendRequest>>) -> Answer<Self::AppendStream> {
+    async fn append(
+        &self,
+        request: Request<Streaming<v1::AppendRequest>>,
+    ) -> Answer<Self::AppendStream> {
         let mut pieces = request.into_inner();
         let fake = self.clone();
         {
             let mut state = self.state();
-            if let Some((node, addr)) = state.spool_node.as_ref().filter(|(_, addr)| *addr != self.addr) {
-                let failure = Failure::new(ErrorCode::Conflict, format!("the upload's spool is on n{node} at {addr}"));
+            if let Some((node, addr)) =
+                state.spool_node.as_ref().filter(|(_, addr)| *addr != self.addr)
+            {
+                let failure = Failure::new(
+                    ErrorCode::Conflict,
+                    format!("the upload's spool is on n{node} at {addr}"),
+                );
                 return Err(status_from_failure(&failure));
             }
             state.appended_at.push(self.addr.clone());
@@ -474,11 +528,21 @@ impl upload_server::Upload for FakeDaemon {
 
     async fn finish(&self, request: Request<v1::FinishRequest>) -> Answer<v1::Session> {
         let request = request.into_inner();
-        let stored = self.state().spools.get(&request.upload).map(|spool| spool.bytes.clone()).unwrap_or_default();
+        let stored = self
+            .state()
+            .spools
+            .get(&request.upload)
+            .map(|spool| spool.bytes.clone())
+            .unwrap_or_default();
         if stored.len() as u64 != request.size || Hash::of(&stored).0 != request.sha256.as_slice() {
-            return Err(status_from_failure(&Failure::new(ErrorCode::Integrity, "other bytes than were sent")));
+            return Err(status_from_failure(&Failure::new(
+                ErrorCode::Integrity,
+                "other bytes than were sent",
+            )));
         }
-        self.finish_spool(&request.upload).map(Response::new).map_err(|failure| status_from_failure(&failure))
+        self.finish_spool(&request.upload)
+            .map(Response::new)
+            .map_err(|failure| status_from_failure(&failure))
     }
 
     async fn watch(&self, request: Request<v1::WatchRequest>) -> Answer<Self::WatchStream> {
@@ -497,7 +561,8 @@ impl upload_server::Upload for FakeDaemon {
     async fn abort(&self, request: Request<v1::SessionRef>) -> Answer<v1::Session> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let mut state = self.state();
-        let found = state.spools.iter_mut().find(|(id, _)| id.starts_with(&request.get_ref().upload));
+        let found =
+            state.spools.iter_mut().find(|(id, _)| id.starts_with(&request.get_ref().upload));
         let Some((_, spool)) = found else {
             return Err(status_from_failure(&Failure::new(ErrorCode::NotFound, "no such session")));
         };
@@ -507,7 +572,10 @@ impl upload_server::Upload for FakeDaemon {
         Ok(Response::new(spool.session.clone()))
     }
 
-    async fn list_sessions(&self, _: Request<v1::ListSessionsRequest>) -> Answer<v1::ListSessionsResponse> {
+    async fn list_sessions(
+        &self,
+        _: Request<v1::ListSessionsRequest>,
+    ) -> Answer<v1::ListSessionsResponse> {
         let items = self.state().spools.values().map(|spool| spool.session.clone()).collect();
         Ok(Response::new(v1::ListSessionsResponse { items, next_page_token: String::new() }))
     }

@@ -32,10 +32,23 @@ async fn lists_are_filtered_sorted_and_paged() {
     let contract = "id title status duration_ms views scheme logical_bytes physical_bytes \
                     created_at tracks tags width height missing_ms last_viewed_at";
     assert_eq!(keys.join(" "), contract);
-    let sorted = fake.run(&["-o", "json", "ls", "--filter", "views>=2", "--sort", "-views", "--limit", "2"]).await;
+    let sorted = fake
+        .run(&["-o", "json", "ls", "--filter", "views>=2", "--sort", "-views", "--limit", "2"])
+        .await;
     assert_eq!(ids(&sorted.json()), ["8f3caaaa", "8f3c2a1e"]);
     let next = sorted.json()["next"].as_str().unwrap().to_owned();
-    let more = ["ls", "--json", "--filter", "views>=2", "--sort", "-views", "--limit", "2", "--page-token", &next];
+    let more = [
+        "ls",
+        "--json",
+        "--filter",
+        "views>=2",
+        "--sort",
+        "-views",
+        "--limit",
+        "2",
+        "--page-token",
+        &next,
+    ];
     assert_eq!(ids(&fake.run(&more).await.json()), ["00000002"]);
     // Paging in server order has no duplicates and no gaps.
     let (mut seen, mut token) = (Vec::new(), "0.".to_owned());
@@ -75,10 +88,16 @@ async fn show_accepts_prefix_title_and_last() {
     assert_eq!(last.stdout, "00000002-0000-4000-8000-000000000000\n");
     let ambiguous = fake.run(&["show", "8f3c"]).await;
     assert_eq!(ambiguous.exit, Some(2));
-    assert!(ambiguous.stderr.contains("[VS-E0502]") && ambiguous.stderr.contains("  8f3caaaa"), "{ambiguous:?}");
+    assert!(
+        ambiguous.stderr.contains("[VS-E0502]") && ambiguous.stderr.contains("  8f3caaaa"),
+        "{ambiguous:?}"
+    );
     let unknown = fake.run(&["show", "ffff"]).await;
     assert_eq!((unknown.exit, unknown.stdout.as_str()), (Some(5), ""));
-    assert!(unknown.stderr.starts_with("error: no video `ffff`") && unknown.stderr.contains("[VS-E0501]"));
+    assert!(
+        unknown.stderr.starts_with("error: no video `ffff`")
+            && unknown.stderr.contains("[VS-E0501]")
+    );
 }
 
 #[tokio::test]
@@ -90,15 +109,27 @@ async fn rm_is_reversible_and_purge_asks() {
     let partial = fake.run(&["rm", BUNNY, "ffff"]).await;
     assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert!(partial.stderr.contains("undo: vsctl video restore 8f3c2a1e"), "{partial:?}");
-    assert!(partial.stderr.contains("[VS-E0501]") && partial.stderr.contains("[VS-E0901]"), "{partial:?}");
-    assert_eq!(ids(&fake.run(&["ls", "--json", "--filter", "status=trashed"]).await.json()), ["8f3c2a1e"]);
+    assert!(
+        partial.stderr.contains("[VS-E0501]") && partial.stderr.contains("[VS-E0901]"),
+        "{partial:?}"
+    );
+    assert_eq!(
+        ids(&fake.run(&["ls", "--json", "--filter", "status=trashed"]).await.json()),
+        ["8f3c2a1e"]
+    );
     assert_eq!(fake.run(&["video", "restore", BUNNY]).await.exit, Some(0));
     let refused = fake.run(&["video", "purge", BUNNY]).await;
     assert_eq!(refused.exit, Some(12));
-    assert!(refused.stderr.contains("[VS-E1201]") && refused.stderr.contains("nothing was changed"), "{refused:?}");
+    assert!(
+        refused.stderr.contains("[VS-E1201]") && refused.stderr.contains("nothing was changed"),
+        "{refused:?}"
+    );
     assert_eq!(ids(&fake.run(&["ls", "--json"]).await.json()).len(), 5);
     let purged = fake.run(&["video", "purge", BUNNY, "-y", "-q"]).await;
-    assert_eq!((purged.exit, purged.stdout, purged.stderr), (Some(0), format!("{BUNNY}\n"), String::new()));
+    assert_eq!(
+        (purged.exit, purged.stdout, purged.stderr),
+        (Some(0), format!("{BUNNY}\n"), String::new())
+    );
     assert_eq!(fake.run(&["show", BUNNY]).await.exit, Some(5));
 }
 
@@ -118,7 +149,10 @@ async fn node_ls_and_status_match_the_spec() {
     let keys: Vec<_> = nodes["items"][0].as_object().unwrap().keys().cloned().collect();
     let contract = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks latency_ms version";
     assert_eq!(keys.join(" "), format!("{contract} weight voter"));
-    assert_eq!((&nodes["items"][0]["id"], &nodes["items"][0]["latency_ms"]), (&json!("n1"), &Value::Null));
+    assert_eq!(
+        (&nodes["items"][0]["id"], &nodes["items"][0]["latency_ms"]),
+        (&json!("n1"), &Value::Null)
+    );
     let status = fake.run(&["status"]).await;
     assert!(status.stdout.contains("n1 leads term 2"), "{status:?}");
     let stale = fake.run(&["--stale", "ls"]).await;
@@ -145,7 +179,10 @@ async fn usage_and_connection_errors_have_exit_codes() {
     ] {
         let ended = run_command(vsctl(home.path(), args)).await;
         assert_eq!(ended.exit, Some(exit), "{args:?}: {ended:?}");
-        assert!(ended.stderr.starts_with("error: ") && ended.stderr.contains(code), "{args:?}: {ended:?}");
+        assert!(
+            ended.stderr.starts_with("error: ") && ended.stderr.contains(code),
+            "{args:?}: {ended:?}"
+        );
         assert_eq!(ended.stdout, "", "{args:?}");
     }
     let version = run_command(vsctl(home.path(), &["--version"])).await;
@@ -167,7 +204,8 @@ async fn contexts_persist_and_config_view_shows_origins() {
             "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster, "authority": null, "logged_in": false
         }])
     );
-    let mut viewed = vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
+    let mut viewed =
+        vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
     viewed.env("VSCTL_STALE", "1");
     let items = run_command(viewed).await.json()["items"].clone();
     let origin = |key: &str| {
@@ -178,11 +216,16 @@ async fn contexts_persist_and_config_view_shows_origins() {
     assert_eq!(origin("timeout"), "flag --timeout");
     assert_eq!(origin("stale"), "environment VSCTL_STALE");
     assert_eq!(origin("color"), "default");
-    std::fs::write(fake.home.path().join("config/v-stack/config.toml"), "[defaults]\n\ntimeuot = 1\n").unwrap();
+    std::fs::write(
+        fake.home.path().join("config/v-stack/config.toml"),
+        "[defaults]\n\ntimeuot = 1\n",
+    )
+    .unwrap();
     let wrong = run(&["ls"]).await;
     assert_eq!(wrong.exit, Some(3));
     assert!(
-        wrong.stderr.contains("line 3: unknown field `timeuot`") && wrong.stderr.contains("[VS-E0301]"),
+        wrong.stderr.contains("line 3: unknown field `timeuot`")
+            && wrong.stderr.contains("[VS-E0301]"),
         "{wrong:?}"
     );
     assert_eq!(run(&["config", "path"]).await.exit, Some(0));
@@ -219,8 +262,11 @@ async fn completion_offers_ids_and_is_silent_offline() {
     assert!(found.stdout.contains(&format!("{BUNNY}\tBig Buck Bunny")), "{found:?}");
     assert!(!found.stdout.contains('\x1b'), "{found:?}");
     let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
-    let (nothing, took) =
-        complete(&silent.local_addr().expect("it is bound").to_string(), &["vsctl", "show", "8f3c"]).await;
+    let (nothing, took) = complete(
+        &silent.local_addr().expect("it is bound").to_string(),
+        &["vsctl", "show", "8f3c"],
+    )
+    .await;
     assert_eq!((nothing.stdout.trim(), nothing.stderr.as_str()), ("", ""));
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
 }

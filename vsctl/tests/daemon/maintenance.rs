@@ -17,7 +17,8 @@ async fn cluster() -> FakeDaemon {
         node.addr.clone_from(&fake.addr);
         node.chunk_bytes = 100 << 20;
     }
-    state.storage.layouts = vec![maintenance::layout(1, [1, 2, 3]), maintenance::layout(2, [1, 4, 3])];
+    state.storage.layouts =
+        vec![maintenance::layout(1, [1, 2, 3]), maintenance::layout(2, [1, 4, 3])];
     state.storage.part = Some(maintenance::part());
     state.storage.redundancies = vec![v1::RedundancyInfo {
         video: VIDEO.to_owned(),
@@ -89,7 +90,9 @@ v0           1  {}  1.0 MiB  n1 n2 n3     n2 missing  e2: n1 n4 n3  –
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected.as_str()), "{output:?}");
 
     fake.state().storage.held = vec![second];
-    let one = fake.run(&["layout", "locate", "8f3c", "--track", "v0", "--segment", "1", "--check", "--json"]).await;
+    let one = fake
+        .run(&["layout", "locate", "8f3c", "--track", "v0", "--segment", "1", "--check", "--json"])
+        .await;
     let item = one.json()["items"][0].clone();
     assert_eq!(item["hash"], second.to_string());
     let all = ["n1", "n2", "n3"].map(|node| json!({ "node": node, "state": "stored" }));
@@ -98,7 +101,8 @@ v0           1  {}  1.0 MiB  n1 n2 n3     n2 missing  e2: n1 n4 n3  –
     assert!(checked.stderr.contains("1 of 2 chunks are on the expected nodes"), "{checked:?}");
 
     // after repair the handoffs recorded in the parts are stale
-    (fake.state().storage.redundancies[0].stand_ins, fake.state().storage.redundancies[0].owed) = (0, 0);
+    (fake.state().storage.redundancies[0].stand_ins, fake.state().storage.redundancies[0].owed) =
+        (0, 0);
     let repaired = fake.run(&["layout", "locate", "8f3c", "--json"]).await.json();
     assert_eq!(repaired["items"][0]["displaced"], json!([]));
 
@@ -140,7 +144,11 @@ ID        TITLE           SCHEME        TARGET       SIZE     STORED  WHY
 async fn redundancy_recommend_shows_savings() {
     let fake = cluster().await;
     let none = fake.run(&["redundancy", "recommend"]).await;
-    assert_eq!((none.exit, none.stderr.as_str()), (Some(0), "every video has its target redundancy\n"), "{none:?}");
+    assert_eq!(
+        (none.exit, none.stderr.as_str()),
+        (Some(0), "every video has its target redundancy\n"),
+        "{none:?}"
+    );
     let erasure = Scheme::Erasure { data: 3, parity: 2 };
     fake.state().storage.redundancies[0].wanted = Some(scheme_to_wire(erasure));
     fake.state().storage.redundancies[0].wanted_bytes = 170 << 20;
@@ -148,9 +156,13 @@ async fn redundancy_recommend_shows_savings() {
     assert!(some.stdout.contains("erasure(3+2)"), "{some:?}");
     assert_eq!(some.stderr, "saves about 130.0 MiB of disk space\n");
     let costs = fake.run(&["redundancy", "efficiency", "--json"]).await.json();
-    let modes: Vec<_> = costs["items"].as_array().unwrap().iter().map(|item| item["mode"].clone()).collect();
+    let modes: Vec<_> =
+        costs["items"].as_array().unwrap().iter().map(|item| item["mode"].clone()).collect();
     assert_eq!(modes, ["replicate(3)", "erasure(3+2)"]);
-    assert_eq!((&costs["items"][0]["ratio"], &costs["items"][1]["ratio"]), (&json!(3.0), &Value::Null));
+    assert_eq!(
+        (&costs["items"][0]["ratio"], &costs["items"][1]["ratio"]),
+        (&json!(3.0), &Value::Null)
+    );
 }
 
 #[tokio::test]
@@ -167,7 +179,9 @@ async fn repair_status_pause_and_resume() {
     let output = fake.run(&["repair", "status"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
     assert!(
-        output.stdout.starts_with("repair    running on n1\nchunks    0 healthy · 3 degraded · 0 missing"),
+        output
+            .stdout
+            .starts_with("repair    running on n1\nchunks    0 healthy · 3 degraded · 0 missing"),
         "{output:?}"
     );
     assert!(output.stdout.ends_with("waiting   n3 is down: 3 chunks wait\n"), "{output:?}");
@@ -201,7 +215,10 @@ async fn job_ls_watch_and_pause() {
     assert_eq!(fake.run(&["job", "ls", "-q"]).await.stdout, "j7\n");
     assert_eq!(fake.run(&["job", "ls", "--all", "-q"]).await.stdout, "j7\nj8\nj9\n");
     let shown = fake.run(&["job", "show", "7"]).await;
-    assert!(shown.stdout.starts_with("j7  repair  running  n3 is down\n  progress  25% of 4.0 MiB"), "{shown:?}");
+    assert!(
+        shown.stdout.starts_with("j7  repair  running  n3 is down\n  progress  25% of 4.0 MiB"),
+        "{shown:?}"
+    );
     let planned = fake.run(&["job", "pause", "j7", "--dry-run"]).await;
     assert_eq!(planned.stdout, "plan: pause j7, which is running now\n", "{planned:?}");
     assert_eq!(fake.run(&["job", "pause", "j7"]).await.exit, Some(0));
@@ -241,7 +258,8 @@ async fn settings_are_read_and_set_in_their_units() {
         let set = fake.run(&["settings", "set", name, value, "--json"]).await;
         assert_eq!(set.json()[key], expected, "{set:?}");
     }
-    for (name, value) in [("repair.rate", "5s"), ("policy.hot_views", "5s"), ("repair.grace", "7")] {
+    for (name, value) in [("repair.rate", "5s"), ("policy.hot_views", "5s"), ("repair.grace", "7")]
+    {
         let refused = fake.run(&["settings", "set", name, value]).await;
         assert_eq!(refused.exit, Some(2), "{refused:?}");
     }

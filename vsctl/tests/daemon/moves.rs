@@ -55,9 +55,16 @@ async fn node_drain_and_undrain() {
     fake.state().storage.jobs.clear();
     let drained = fake.run(&["node", "drain", "n3"]).await;
     let output = "✓ drained n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s\n";
-    assert_eq!((drained.exit, drained.stdout.as_str(), drained.stderr), (Some(0), output, format!("{line}{ETA}")));
+    assert_eq!(
+        (drained.exit, drained.stdout.as_str(), drained.stderr),
+        (Some(0), output, format!("{line}{ETA}"))
+    );
     let again = fake.run(&["node", "drain", "n3"]).await;
-    assert_eq!((again.exit, again.stdout.as_str()), (Some(0), "✓ n3 is drained already\n"), "{again:?}");
+    assert_eq!(
+        (again.exit, again.stdout.as_str()),
+        (Some(0), "✓ n3 is drained already\n"),
+        "{again:?}"
+    );
     let back = fake.run(&["node", "undrain", "n3", "-q"]).await;
     assert_eq!((back.stdout.as_str(), back.stderr.as_str()), ("n3\n", ""), "{back:?}");
     assert_eq!(fake.state().nodes[2].state, "up");
@@ -72,7 +79,10 @@ async fn node_rm_drains_first_unless_lost() {
     let fake = cluster().await;
     let unconfirmed = fake.run(&["node", "rm", "n3"]).await;
     assert_eq!(unconfirmed.exit, Some(12), "{unconfirmed:?}");
-    assert!(unconfirmed.stderr.contains("plan: -n3 → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"), "{unconfirmed:?}");
+    assert!(
+        unconfirmed.stderr.contains("plan: -n3 → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"),
+        "{unconfirmed:?}"
+    );
     fake.state().storage.jobs.clear();
     let removed = fake.run(&["node", "rm", "n3", "--yes"]).await;
     let output = "✓ removed n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s\n";
@@ -81,20 +91,36 @@ async fn node_rm_drains_first_unless_lost() {
     "down".clone_into(&mut fake.state().nodes[1].state);
     assert_eq!(fake.run(&["node", "rm", "n2", "--yes"]).await.exit, Some(6));
     let lost = fake.run(&["node", "rm", "n2", "--yes", "--lost", "--json"]).await;
-    assert_eq!((&lost.json()["state"], lost.json().get("reads_failed")), (&json!("out"), None), "nothing was counted");
+    assert_eq!(
+        (&lost.json()["state"], lost.json().get("reads_failed")),
+        (&json!("out"), None),
+        "nothing was counted"
+    );
     let again = fake.run(&["node", "rm", "n2", "--yes"]).await;
-    assert_eq!((again.exit, again.stdout.as_str()), (Some(0), "n2 is removed already\n"), "{again:?}");
+    assert_eq!(
+        (again.exit, again.stdout.as_str()),
+        (Some(0), "n2 is removed already\n"),
+        "{again:?}"
+    );
 }
 
 #[tokio::test]
 async fn drain_without_capacity_is_rejected_with_its_plan() {
     let fake = cluster().await;
     fake.state().storage.no_room = true;
-    (fake.state().storage.plan.fits, fake.state().storage.plan.why) = (false, vec!["n3 would be 97 % full".to_owned()]);
-    for args in [&["node", "drain", "n3"][..], &["node", "rm", "n3", "--yes"], &["layout", "plan", "--drain", "n3"]] {
+    (fake.state().storage.plan.fits, fake.state().storage.plan.why) =
+        (false, vec!["n3 would be 97 % full".to_owned()]);
+    for args in [
+        &["node", "drain", "n3"][..],
+        &["node", "rm", "n3", "--yes"],
+        &["layout", "plan", "--drain", "n3"],
+    ] {
         let dry = fake.run(&[args, &["--dry-run"]].concat()).await;
         assert_eq!(dry.exit, Some(11), "{args:?}: {dry:?}");
-        assert!(dry.stdout.contains(" → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"), "{args:?}: {dry:?}");
+        assert!(
+            dry.stdout.contains(" → 5 chunks, 10.0 MiB move; n1 3 n2 2\n"),
+            "{args:?}: {dry:?}"
+        );
         assert!(dry.stderr.contains("n3 would be 97 % full"), "{args:?}: {dry:?}");
     }
     assert_eq!(fake.run(&["node", "drain", "n3"]).await.exit, Some(11));
@@ -103,7 +129,10 @@ async fn drain_without_capacity_is_rejected_with_its_plan() {
     // a change of weight only waits for space
     let set = fake.run(&["node", "set", "n3", "--weight", "2", "--dry-run"]).await;
     assert_eq!(set.exit, Some(0), "{set:?}");
-    assert!(set.stdout.starts_with("plan: n3: weight 1.0 (150 virtual nodes) → 5 chunks"), "{set:?}");
+    assert!(
+        set.stdout.starts_with("plan: n3: weight 1.0 (150 virtual nodes) → 5 chunks"),
+        "{set:?}"
+    );
     assert!(set.stderr.contains("warning: n3 would be 97 % full"), "{set:?}");
 }
 
@@ -114,7 +143,8 @@ async fn node_add_waits_for_join_and_data() {
     fake.state().storage.plan.nodes = vec![planned(1, 0, 8_035), newcomer];
     (fake.state().storage.plan.chunks, fake.state().storage.plan.bytes) = (8_035, 16_858_000_000);
     let dry = fake.run(&["node", "add", "10.0.0.16:7400", "--zone", "eu-2", "--dry-run"]).await;
-    let line = "plan: +n4 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 8 035\n";
+    let line =
+        "plan: +n4 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 8 035\n";
     assert_eq!(dry.stdout, line, "{dry:?}");
     assert_eq!(fake.state().storage.planned[0].zone.as_deref(), Some("eu-2"));
     let timed_out = fake.run(&["node", "add", "10.0.0.16:7400", "--timeout", "1s"]).await;
@@ -159,7 +189,8 @@ async fn node_add_waits_for_join_and_data() {
 #[tokio::test]
 async fn layout_plan_accepts_future_nodes() {
     let fake = cluster().await;
-    let output = fake.run(&["layout", "plan", "--add", "eu", "--drain", "n3", "--weight", "n2=0.5"]).await;
+    let output =
+        fake.run(&["layout", "plan", "--add", "eu", "--drain", "n3", "--weight", "n2=0.5"]).await;
     let expected = "\
 NODE  ZONE  WEIGHT  CHUNKS IN  BYTES IN  CHUNKS OUT  BYTES OUT  DISK AFTER
 n1    eu       1.0          3   6.0 MiB           –          –           –
@@ -168,8 +199,13 @@ n3    eu       1.0          –         –           5   10.0 MiB           –
 plan: n2: weight 1.0 (150 virtual nodes), drain n3 → 5 chunks, 10.0 MiB move; n1 3
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
-    let requested: Vec<_> =
-        fake.state().storage.planned.iter().map(|change| (change.node, change.weight_milli)).collect();
+    let requested: Vec<_> = fake
+        .state()
+        .storage
+        .planned
+        .iter()
+        .map(|change| (change.node, change.weight_milli))
+        .collect();
     assert_eq!(requested, [(0, None), (2, Some(500)), (3, None)]);
     assert_eq!(fake.run(&["layout", "plan", "--drain", "n3", "--rm", "n3"]).await.exit, Some(2));
 }
@@ -177,25 +213,35 @@ plan: n2: weight 1.0 (150 virtual nodes), drain n3 → 5 chunks, 10.0 MiB move; 
 #[tokio::test]
 async fn rebalance_status_and_actions() {
     let fake = cluster().await;
-    fake.state().storage.rebalance =
-        v1::RebalanceStatusResponse { state: "waiting".to_owned(), leader: 1, epoch: 2, ..Default::default() };
+    fake.state().storage.rebalance = v1::RebalanceStatusResponse {
+        state: "waiting".to_owned(),
+        leader: 1,
+        epoch: 2,
+        ..Default::default()
+    };
     let output = fake.run(&["rebalance", "status"]).await;
     let expected = "rebalance  waiting on n1\nlayout     epoch 2 · all data is in place\n";
     assert_eq!(output.stdout, expected, "{output:?}");
     let dry = fake.run(&["rebalance", "stop", "--dry-run"]).await;
     let expected = "plan: stop the move, which is waiting now; it leaves 5 chunks, 10.0 MiB; n1 +3 n2 +2 n3 -5\n";
     assert_eq!(dry.stdout, expected, "{dry:?}");
-    for (action, state) in [("stop", "stopped"), ("start", "running"), ("pause", "paused"), ("resume", "running")] {
+    for (action, state) in
+        [("stop", "stopped"), ("start", "running"), ("pause", "paused"), ("resume", "running")]
+    {
         let ordered = fake.run(&["rebalance", action, "--json"]).await;
-        assert_eq!((ordered.exit, &ordered.json()["state"]), (Some(0), &json!(state)), "{ordered:?}");
+        assert_eq!(
+            (ordered.exit, &ordered.json()["state"]),
+            (Some(0), &json!(state)),
+            "{ordered:?}"
+        );
     }
 }
 
 #[tokio::test]
 async fn job_logs_cancel_and_retry() {
     let fake = cluster().await;
-    let log =
-        ["n3 drains", "n1 is 96 % full"].map(|text| v1::JobLine { at_ms: 1_700_000_000_000, text: text.to_owned() });
+    let log = ["n3 drains", "n1 is 96 % full"]
+        .map(|text| v1::JobLine { at_ms: 1_700_000_000_000, text: text.to_owned() });
     fake.state().storage.jobs = vec![v1::Job {
         id: 7,
         kind: "drain".to_owned(),

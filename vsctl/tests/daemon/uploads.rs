@@ -28,10 +28,14 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     let bytes = test_bytes(5 * MIB + 17);
     let path = file(&fake, "na me $x 名前.mp4", &bytes);
     let path = path.to_str().unwrap();
-    let output = fake.run(&["upload", path, "--title", "Big Buck\nBunny", "--tag", "genre=short"]).await;
+    let output =
+        fake.run(&["upload", path, "--title", "Big Buck\nBunny", "--tag", "genre=short"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
     let id = format!("{}-0000-4000-8000-000000000000", &Hash::of(&bytes).to_string()[..8]);
-    assert_eq!(output.stdout, format!("✓ Big Buck\\nBunny  {id}  9m56s  5.0 MiB (15.0 MiB stored)\n"));
+    assert_eq!(
+        output.stdout,
+        format!("✓ Big Buck\\nBunny  {id}  9m56s  5.0 MiB (15.0 MiB stored)\n")
+    );
     assert_eq!(output.stderr, format!("  play: vsplay {}\n", &id[..8]));
     let object = fake.run(&["upload", path, "-o", "jsonl"]).await.json();
     let keys: Vec<_> = object.as_object().unwrap().keys().cloned().collect();
@@ -43,11 +47,20 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     assert_eq!((&object["status"], &object["path"]), (&"ready".into(), &path.into()));
     let state = fake.state();
     assert!(state.spools.values().all(|spool| spool.bytes == bytes));
-    let first = state.spools.values().find(|spool| spool.begun_with.title == "Big Buck\nBunny").unwrap();
+    let first =
+        state.spools.values().find(|spool| spool.begun_with.title == "Big Buck\nBunny").unwrap();
     assert_eq!(first.begun_with.file_name, "na me $x 名前.mp4");
     // Short files are offered by their hash.
     assert_eq!(first.begun_with.sha256, Hash::of(&bytes).0.to_vec());
-    assert!(!fake.home.path().join("state/v-stack/uploads").read_dir().unwrap().any(|entry| entry.is_ok()));
+    assert!(
+        !fake
+            .home
+            .path()
+            .join("state/v-stack/uploads")
+            .read_dir()
+            .unwrap()
+            .any(|entry| entry.is_ok())
+    );
 }
 
 #[tokio::test]
@@ -117,7 +130,10 @@ async fn interrupted_upload_prints_how_to_resume() {
     }
     let pid = child.id().unwrap().to_string();
     tokio::process::Command::new("kill").args(["-INT", &pid]).status().await.unwrap();
-    let ended = tokio::time::timeout(Duration::from_secs(10), child.wait_with_output()).await.unwrap().unwrap();
+    let ended = tokio::time::timeout(Duration::from_secs(10), child.wait_with_output())
+        .await
+        .unwrap()
+        .unwrap();
     assert_eq!(ended.status.code(), Some(130));
     let error_output = String::from_utf8(ended.stderr).unwrap();
     assert!(error_output.contains(&format!("vsctl upload {path}")), "{error_output}");
@@ -139,12 +155,16 @@ async fn rejected_files_fail_with_the_server_code() {
     let (bad, good) = (bad.to_str().unwrap(), good.to_str().unwrap());
     let alone = fake.run(&["upload", bad, "-o", "jsonl"]).await;
     assert_eq!(alone.exit, Some(1), "{alone:?}");
-    assert!(alone.stderr.starts_with("error: not a media file") && alone.stderr.contains("[VS-E0102]"), "{alone:?}");
+    assert!(
+        alone.stderr.starts_with("error: not a media file") && alone.stderr.contains("[VS-E0102]"),
+        "{alone:?}"
+    );
     let object = alone.json();
     assert_eq!((&object["status"], &object["code"]), (&"rejected".into(), &"VS-E0102".into()));
     let stopped = fake.run(&["upload", bad, good]).await;
     assert_eq!((stopped.exit, stopped.stdout.as_str()), (Some(1), ""), "{stopped:?}");
-    let partial = fake.run(&["upload", bad, good, "--continue-on-error", "-j", "2", "--json"]).await;
+    let partial =
+        fake.run(&["upload", bad, good, "--continue-on-error", "-j", "2", "--json"]).await;
     assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert_eq!(partial.json()["items"].as_array().unwrap().len(), 2);
     assert!(partial.stderr.contains("1 of 2 files were uploaded"), "{partial:?}");
@@ -157,14 +177,20 @@ async fn full_cluster_accepts_a_large_duplicate() {
     let (known, new) = (file(&fake, "film.mp4", &bytes), file(&fake, "new.mp4", &bytes[8..]));
     let (known, new) = (known.to_str().unwrap(), new.to_str().unwrap());
     assert_eq!(fake.run(&["upload", "-q", known]).await.exit, Some(0));
-    assert!(fake.state().spools.values().all(|spool| spool.begun_with.sha256.is_empty()), "long files are not offered");
+    assert!(
+        fake.state().spools.values().all(|spool| spool.begun_with.sha256.is_empty()),
+        "long files are not offered"
+    );
     fake.state().is_full = true;
     let output = fake.run(&["upload", known, "--progress", "json", "-o", "jsonl"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
     let object = output.json();
     assert_eq!((&object["status"], &object["deduplicated"]), (&"ready".into(), &true.into()));
     assert_eq!(object["sha256"], Hash::of(&bytes).to_string());
-    assert!(output.stderr.contains(r#""stage":"hashing""#) && !output.stderr.contains("sending"), "{output:?}");
+    assert!(
+        output.stderr.contains(r#""stage":"hashing""#) && !output.stderr.contains("sending"),
+        "{output:?}"
+    );
     let refused = fake.run(&["upload", new]).await;
     assert!(refused.exit == Some(11) && refused.stderr.contains("[VS-E1101]"), "{refused:?}");
     // Piped input is tried only once: it cannot be hashed in advance.
@@ -172,7 +198,10 @@ async fn full_cluster_accepts_a_large_duplicate() {
     piped.stdin(std::fs::File::open(known).unwrap());
     assert_eq!(run_command(piped).await.exit, Some(11));
     let state = fake.state();
-    assert_eq!((state.change_seqs.as_slice(), state.spools.len()), ([1, 1, 2, 1, 2, 1].as_slice(), 1));
+    assert_eq!(
+        (state.change_seqs.as_slice(), state.spools.len()),
+        ([1, 1, 2, 1, 2, 1].as_slice(), 1)
+    );
 }
 
 #[tokio::test]
@@ -181,7 +210,8 @@ async fn uploads_stdin_of_unknown_length() {
     let bytes = test_bytes(3 * MIB + 5);
     fake.state().break_after_bytes = vec![MIB];
     let mut piped = fake.vsctl(&["upload", "-", "--title", "piped", "-q"]);
-    let mut child = piped.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut child =
+        piped.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(&bytes).await.unwrap();
     drop(stdin);
@@ -198,7 +228,8 @@ async fn stream_closed_by_the_server_is_not_eof() {
     let bytes = test_bytes(3 * MIB);
     fake.state().end_after_bytes = vec![MIB];
     let mut piped = fake.vsctl(&["upload", "-", "-q"]);
-    let mut child = piped.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut child =
+        piped.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(&bytes[..MIB]).await.unwrap();
     tokio::time::sleep(Duration::from_millis(500)).await;
@@ -221,7 +252,14 @@ async fn empty_standard_input_is_refused() {
 async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     let fake = FakeDaemon::start().await;
     let path = file(&fake, "film.mp4", &test_bytes(2 * MIB));
-    let mut slow = fake.vsctl(&["upload", path.to_str().unwrap(), "--bwlimit", "1MiB/s", "--progress", "none"]);
+    let mut slow = fake.vsctl(&[
+        "upload",
+        path.to_str().unwrap(),
+        "--bwlimit",
+        "1MiB/s",
+        "--progress",
+        "none",
+    ]);
     let child = slow.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     while fake.state().spools.values().next().is_none_or(|spool| spool.bytes.is_empty()) {
         tokio::time::sleep(Duration::from_millis(20)).await;
@@ -230,9 +268,15 @@ async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     let ended = child.wait_with_output().await.unwrap();
     let error_output = String::from_utf8(ended.stderr).unwrap();
     assert_eq!(ended.status.code(), Some(1), "{error_output}");
-    assert!(error_output.contains("is still being written") && error_output.contains("[VS-E0103]"), "{error_output}");
+    assert!(
+        error_output.contains("is still being written") && error_output.contains("[VS-E0103]"),
+        "{error_output}"
+    );
     let state = fake.state();
-    assert_eq!(state.spools.values().next().unwrap().session.state(), vs_wire::v1::SessionState::Aborted);
+    assert_eq!(
+        state.spools.values().next().unwrap().session.state(),
+        vs_wire::v1::SessionState::Aborted
+    );
 }
 
 #[tokio::test]
@@ -241,7 +285,10 @@ async fn a_dry_run_sends_nothing_and_a_fifo_is_not_opened() {
     let path = file(&fake, "film.mp4", &test_bytes(2 * MIB));
     let planned = fake.run(&["upload", "--dry-run", path.to_str().unwrap()]).await;
     assert_eq!(planned.exit, Some(0));
-    assert!(planned.stdout.contains("plan: upload") && planned.stdout.contains("2.0 MiB"), "{planned:?}");
+    assert!(
+        planned.stdout.contains("plan: upload") && planned.stdout.contains("2.0 MiB"),
+        "{planned:?}"
+    );
     assert!(fake.state().spools.is_empty());
     let fifo = fake.home.path().join("fifo");
     tokio::process::Command::new("mkfifo").arg(&fifo).status().await.unwrap();
@@ -254,8 +301,21 @@ async fn a_dry_run_sends_nothing_and_a_fifo_is_not_opened() {
 async fn progress_is_json_on_request() {
     let fake = FakeDaemon::start().await;
     let path = file(&fake, "film.mp4", &test_bytes(2 * MIB));
-    let output = run_command(fake.vsctl(&["upload", path.to_str().unwrap(), "--progress", "json", "-o", "name"])).await;
-    let objects = output.stderr.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-    let stages: Vec<_> = objects.map(|object| object["stage"].as_str().unwrap().to_owned()).collect();
-    assert!(stages.contains(&"sending".to_owned()) && stages.contains(&"storing".to_owned()), "{output:?}");
+    let output = run_command(fake.vsctl(&[
+        "upload",
+        path.to_str().unwrap(),
+        "--progress",
+        "json",
+        "-o",
+        "name",
+    ]))
+    .await;
+    let objects =
+        output.stderr.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let stages: Vec<_> =
+        objects.map(|object| object["stage"].as_str().unwrap().to_owned()).collect();
+    assert!(
+        stages.contains(&"sending".to_owned()) && stages.contains(&"storing".to_owned()),
+        "{output:?}"
+    );
 }

@@ -19,14 +19,23 @@ const READS_TIMES: f64 = 2.0;
 const EDITS_TIMES: f64 = 1.2;
 const COMMITS_TIMES: f64 = 1.5;
 
-pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchResult<()> {
+pub(crate) fn measure(
+    lab: &mut BenchContext<'_>,
+    vsd: &Vsd,
+    etcd: Option<&Etcd>,
+) -> BenchResult<()> {
     for clients in CLIENTS {
         commits(lab, vsd, etcd, clients)?;
     }
     reads(lab, vsd, etcd)
 }
 
-fn commits(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>, clients: usize) -> BenchResult<()> {
+fn commits(
+    lab: &mut BenchContext<'_>,
+    vsd: &Vsd,
+    etcd: Option<&Etcd>,
+    clients: usize,
+) -> BenchResult<()> {
     let (runtime, seconds) = (lab.runtime, lab.effort.seconds);
     let leader = vsd.leader(lab)?;
     let mut editors = runtime.block_on(vsd.editors(leader, clients))?;
@@ -54,7 +63,13 @@ fn commits(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>, clients: 
         peer,
         target(EDITS_TIMES).or((clients == 1).then_some(Target::AtLeast(1.0))),
     );
-    show(lab, &format!("commit, 256 bytes, {clients} clients"), &figures[1], peer, target(COMMITS_TIMES));
+    show(
+        lab,
+        &format!("commit, 256 bytes, {clients} clients"),
+        &figures[1],
+        peer,
+        target(COMMITS_TIMES),
+    );
     Ok(())
 }
 
@@ -83,7 +98,13 @@ fn reads(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchRes
 }
 
 /// The target is relative to the peer's throughput, so it applies only with a peer.
-fn show(lab: &mut BenchContext<'_>, what: &str, ours: &[Load], peer: Option<(&str, &[Load])>, target: Option<Target>) {
+fn show(
+    lab: &mut BenchContext<'_>,
+    what: &str,
+    ours: &[Load],
+    peer: Option<(&str, &[Load])>,
+    target: Option<Target>,
+) {
     type Of = fn(&Load) -> f64;
     let figures: [(&str, &str, Of); 3] = [
         (what, "/s", |load| load.per_s),
@@ -92,7 +113,8 @@ fn show(lab: &mut BenchContext<'_>, what: &str, ours: &[Load], peer: Option<(&st
     ];
     for (nth, (what, unit, of)) in figures.into_iter().enumerate() {
         let ours: Samples = ours.iter().map(of).collect();
-        let theirs: Option<(&str, Samples)> = peer.map(|(name, loads)| (name, loads.iter().map(of).collect()));
+        let theirs: Option<(&str, Samples)> =
+            peer.map(|(name, loads)| (name, loads.iter().map(of).collect()));
         lab.table.row(&Row {
             what,
             unit,

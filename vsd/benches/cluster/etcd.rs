@@ -112,8 +112,11 @@ impl Etcd {
     /// Starts etcd with its defaults, except for addresses and logging.
     pub(crate) fn start(lab: &BenchContext<'_>) -> BenchResult<Self> {
         let program = package::program("etcd", "etcd-server")?;
-        let addrs = (0..NODES).map(|_| Ok((free_addr()?, free_addr()?))).collect::<BenchResult<Vec<_>>>()?;
-        let member = |(nth, (_, peer)): (usize, &(SocketAddr, SocketAddr))| format!("n{nth}=http://{peer}");
+        let addrs = (0..NODES)
+            .map(|_| Ok((free_addr()?, free_addr()?)))
+            .collect::<BenchResult<Vec<_>>>()?;
+        let member =
+            |(nth, (_, peer)): (usize, &(SocketAddr, SocketAddr))| format!("n{nth}=http://{peer}");
         let all = addrs.iter().enumerate().map(member).collect::<Vec<_>>().join(",");
         let mut servers = Vec::new();
         for (nth, (addr, peer)) in addrs.iter().enumerate() {
@@ -141,7 +144,10 @@ impl Etcd {
     pub(crate) async fn putters(&self, member: usize, count: usize) -> BenchResult<Vec<Putter>> {
         let mut putters = Vec::new();
         for nth in 0..count {
-            putters.push(Putter { to: self.grpc(member).await?, key: format!("video-{nth}").into_bytes() });
+            putters.push(Putter {
+                to: self.grpc(member).await?,
+                key: format!("video-{nth}").into_bytes(),
+            });
         }
         Ok(putters)
     }
@@ -165,9 +171,14 @@ impl Etcd {
         let mut statuses = Vec::new();
         for member in 0..NODES {
             let mut to = self.grpc(member).await?;
-            let status = tokio::time::timeout(REQUEST_TIMEOUT, ask(&mut to, STATUS, StatusRequest {})).await;
+            let status =
+                tokio::time::timeout(REQUEST_TIMEOUT, ask(&mut to, STATUS, StatusRequest {})).await;
             let status: StatusResponse = status??;
-            statuses.push((status.header.unwrap_or_default().member_id, status.leader, status.raft_index));
+            statuses.push((
+                status.header.unwrap_or_default().member_id,
+                status.leader,
+                status.raft_index,
+            ));
         }
         let (_, leader, index) = statuses[0];
         if !statuses.iter().all(|status| (status.1, status.2) == (leader, index)) {
@@ -177,13 +188,26 @@ impl Etcd {
     }
 }
 
-fn command(program: &Path, dir: &Path, nth: usize, (addr, peer): (&SocketAddr, &SocketAddr), all: &str) -> Command {
+fn command(
+    program: &Path,
+    dir: &Path,
+    nth: usize,
+    (addr, peer): (&SocketAddr, &SocketAddr),
+    all: &str,
+) -> Command {
     let (addr, peer) = (format!("http://{addr}"), format!("http://{peer}"));
     let mut command = Command::new(program);
     command.arg("--name").arg(format!("n{nth}")).arg("--data-dir").arg(dir);
     command.args(["--listen-client-urls", &addr, "--advertise-client-urls", &addr]);
     command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
-    command.args(["--initial-cluster", all, "--initial-cluster-state", "new", "--initial-cluster-token", "bench"]);
+    command.args([
+        "--initial-cluster",
+        all,
+        "--initial-cluster-state",
+        "new",
+        "--initial-cluster-token",
+        "bench",
+    ]);
     command.args(["--logger", "zap", "--log-level", "error"]);
     command
 }
@@ -201,7 +225,8 @@ impl FailoverTarget for Etcd {
             match self.look().await {
                 Ok(leader) => return Ok(leader),
                 Err(why) if began.elapsed() > HEALTHY_TIMEOUT => {
-                    return Err(self.servers[0].failed(&format!("etcd: the cluster did not become healthy: {why}")));
+                    return Err(self.servers[0]
+                        .failed(&format!("etcd: the cluster did not become healthy: {why}")));
                 }
                 Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
             }
@@ -245,7 +270,11 @@ impl Writer for EtcdWriter {
 }
 
 /// Puts a value, connecting if needed. Returns the connection.
-async fn attempt(addr: SocketAddr, at: usize, to: Option<Grpc<Channel>>) -> BenchResult<(usize, Grpc<Channel>)> {
+async fn attempt(
+    addr: SocketAddr,
+    at: usize,
+    to: Option<Grpc<Channel>>,
+) -> BenchResult<(usize, Grpc<Channel>)> {
     let mut to = match to {
         Some(to) => to,
         None => Grpc::new(connect(addr).await?),
@@ -279,7 +308,8 @@ pub(crate) struct Ranger {
 
 impl Caller for Ranger {
     async fn call(&mut self) -> BenchResult<()> {
-        let range: RangeResponse = ask(&mut self.to, RANGE, RangeRequest { key: self.key.clone() }).await?;
+        let range: RangeResponse =
+            ask(&mut self.to, RANGE, RangeRequest { key: self.key.clone() }).await?;
         if range.kvs.is_empty() { Err("the key is gone".into()) } else { Ok(()) }
     }
 }

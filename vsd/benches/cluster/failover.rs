@@ -21,7 +21,11 @@ const P99_MS_MAX: f64 = 3_000.0;
 /// Warm-up writes that establish the connection.
 const WRITES_BEFORE: usize = 3;
 
-pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &mut Vsd, mut etcd: Option<&mut Etcd>) -> BenchResult<()> {
+pub(crate) fn measure(
+    lab: &mut BenchContext<'_>,
+    vsd: &mut Vsd,
+    mut etcd: Option<&mut Etcd>,
+) -> BenchResult<()> {
     let (kills, stops) = (lab.effort.kills, (lab.effort.stops, lab.effort.stops));
     let (ours, peer) = measure_failovers(lab, vsd, etcd.as_deref_mut(), kills, Signal::SIGKILL)?;
     let what = format!("no write after kill -9, {} times", kills.0);
@@ -78,14 +82,23 @@ async fn write_outage_ms(cluster: &mut impl FailoverTarget, signal: Signal) -> B
     Ok(longest.as_secs_f64() * 1e3)
 }
 
-fn show(lab: &mut BenchContext<'_>, what: &str, ours: &Samples, peer: Option<&Samples>, targets: [Option<f64>; 3]) {
+fn show(
+    lab: &mut BenchContext<'_>,
+    what: &str,
+    ours: &Samples,
+    peer: Option<&Samples>,
+    targets: [Option<f64>; 3],
+) {
     for (whose, all) in [("ours", Some(ours)), ("etcd's", peer)] {
         if let Some(all) = all {
             print_line(&format!("{what}, {whose} in ms: {}", all.list()));
         }
     }
-    for ((percent, name), target) in [(50, "median"), (90, "p90"), (99, "p99")].into_iter().zip(targets) {
-        let figure = |all: &Samples| if percent == 50 { all.median() } else { all.percentile(percent) };
+    for ((percent, name), target) in
+        [(50, "median"), (90, "p90"), (99, "p99")].into_iter().zip(targets)
+    {
+        let figure =
+            |all: &Samples| if percent == 50 { all.median() } else { all.percentile(percent) };
         let of = |all: &Samples| Samples::from_iter([figure(all)]);
         let (own, theirs) = (of(ours), peer.map(of));
         let what = if percent == 50 { format!("{what}: {name}") } else { format!("  … {name}") };

@@ -111,8 +111,15 @@ fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -
     report_own(lab, "snapshot", "s", &took_s);
     report_own(lab, "  … its size", "MB", &size_mb);
     let meta = dir.join("data").join("meta");
-    for (what, part) in [("state with its snapshot, on the disk", "state"), ("log, on the disk", "raft")] {
-        report_own(lab, what, "MB", &Samples::from_iter([folder_bytes(&meta.join(part))? as f64 / 1e6]));
+    for (what, part) in
+        [("state with its snapshot, on the disk", "state"), ("log, on the disk", "raft")]
+    {
+        report_own(
+            lab,
+            what,
+            "MB",
+            &Samples::from_iter([folder_bytes(&meta.join(part))? as f64 / 1e6]),
+        );
     }
     Ok(())
 }
@@ -198,10 +205,14 @@ fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<
             large.edit()?;
             let began = Instant::now();
             match request.clone() {
-                Some(request) => drop(large.runtime.block_on(MetaClient::new(channel.clone()).list_videos(request))?),
-                None => drop(
-                    large.runtime.block_on(AdminClient::new(channel.clone()).status(v1::StatusRequest::default()))?,
+                Some(request) => drop(
+                    large
+                        .runtime
+                        .block_on(MetaClient::new(channel.clone()).list_videos(request))?,
                 ),
+                None => drop(large.runtime.block_on(
+                    AdminClient::new(channel.clone()).status(v1::StatusRequest::default()),
+                )?),
             }
             ours.push(began.elapsed().as_secs_f64() * 1e3);
         }
@@ -217,8 +228,15 @@ fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<
 }
 
 /// Lists a page of the greatest length. Returns the next token and the latency.
-async fn page(meta: &mut MetaClient<tonic::transport::Channel>, page_token: String) -> BenchResult<(String, f64)> {
-    let request = v1::ListVideosRequest { limit: PAGE_ITEMS_MAX, page_token, ..v1::ListVideosRequest::default() };
+async fn page(
+    meta: &mut MetaClient<tonic::transport::Channel>,
+    page_token: String,
+) -> BenchResult<(String, f64)> {
+    let request = v1::ListVideosRequest {
+        limit: PAGE_ITEMS_MAX,
+        page_token,
+        ..v1::ListVideosRequest::default()
+    };
     let began = Instant::now();
     let answer = meta.list_videos(request).await?.into_inner();
     Ok((answer.next_page_token, began.elapsed().as_secs_f64() * 1e3))
@@ -240,7 +258,8 @@ impl LargeLibrary<'_> {
 
     async fn read(&self) -> BenchResult<()> {
         let mut meta = MetaClient::new(connect(self.server.addr).await?);
-        let request = v1::GetVideoRequest { video: self.video.to_string(), ..v1::GetVideoRequest::default() };
+        let request =
+            v1::GetVideoRequest { video: self.video.to_string(), ..v1::GetVideoRequest::default() };
         meta.get_video(request).await?;
         Ok(())
     }
@@ -248,7 +267,9 @@ impl LargeLibrary<'_> {
     fn snapshot_bytes(&self) -> BenchResult<u64> {
         self.runtime.block_on(async {
             let mut admin = AdminClient::new(connect(self.server.addr).await?);
-            let taken = call(REQUEST_TIMEOUT, admin.take_snapshot(v1::TakeSnapshotRequest::default())).await?;
+            let taken =
+                call(REQUEST_TIMEOUT, admin.take_snapshot(v1::TakeSnapshotRequest::default()))
+                    .await?;
             let taken = taken.items.first().ok_or("no snapshot was requested")?;
             if taken.why.is_empty() { Ok(taken.bytes) } else { Err(taken.why.clone().into()) }
         })
@@ -260,7 +281,8 @@ impl LargeLibrary<'_> {
             let mut meta = MetaClient::new(connect(self.server.addr).await?);
             for _ in 0..EDITS {
                 let (video, description) = (self.video.to_string(), Some(value()));
-                let edit = v1::EditVideoRequest { video, description, ..v1::EditVideoRequest::default() };
+                let edit =
+                    v1::EditVideoRequest { video, description, ..v1::EditVideoRequest::default() };
                 meta.edit_video(edit).await?;
             }
             Ok(())

@@ -40,7 +40,8 @@ pub(crate) fn run<C: Caller>(
     let began = Instant::now();
     let end = began + Duration::from_secs_f64(seconds);
     let all_took_ms: Samples = runtime.block_on(async {
-        let mut calling: JoinSet<_> = clients.drain(..).map(|client| call_until(client, end)).collect();
+        let mut calling: JoinSet<_> =
+            clients.drain(..).map(|client| call_until(client, end)).collect();
         let mut all = Vec::new();
         while let Some(called) = calling.join_next().await {
             let (client, took_ms) = called??;

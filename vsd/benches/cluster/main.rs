@@ -61,7 +61,8 @@ struct Effort {
     videos: u64,
 }
 
-const FULL: Effort = Effort { rounds: 7, seconds: 3.0, kills: (50, 10), stops: 10, videos: 100_000 };
+const FULL: Effort =
+    Effort { rounds: 7, seconds: 3.0, kills: (50, 10), stops: 10, videos: 100_000 };
 const QUICK: Effort = Effort { rounds: 1, seconds: 0.3, kills: (2, 1), stops: 1, videos: 4_000 };
 
 /// State shared by all parts of the benchmark.
@@ -82,7 +83,12 @@ fn measure(options: &Options) -> BenchResult<()> {
     let root = common::scratch()?;
     let runtime = Runtime::new()?;
     let effort = if options.is_quick { QUICK } else { FULL };
-    let mut lab = BenchContext { table: Table::new(options.is_quick), runtime: &runtime, root: root.path(), effort };
+    let mut lab = BenchContext {
+        table: Table::new(options.is_quick),
+        runtime: &runtime,
+        root: root.path(),
+        effort,
+    };
     if PARTS[..3].iter().any(|part| options.wants(part)) {
         compare_with_etcd(&mut lab, options)?;
     }

@@ -27,7 +27,11 @@ struct Figures {
     written_mb: Samples,
 }
 
-pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchResult<()> {
+pub(crate) fn measure(
+    lab: &mut BenchContext<'_>,
+    vsd: &Vsd,
+    etcd: Option<&Etcd>,
+) -> BenchResult<()> {
     let (mut ours, mut peer) = (Figures::default(), Figures::default());
     let leaders = (vsd.leader(lab)?, etcd.map(|etcd| etcd.leader(lab)).transpose()?);
     for round in 0..lab.effort.rounds {
@@ -35,7 +39,9 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>
         if round == 0 {
             let bytes: usize = parts.iter().map(Vec::len).sum();
             let (count, each) = (parts.len(), bytes as f64 / CHUNKS as f64);
-            print_line(&format!("{CHUNKS} chunks: {count} commits of {bytes} bytes in all, {each:.1} a chunk"));
+            print_line(&format!(
+                "{CHUNKS} chunks: {count} commits of {bytes} bytes in all, {each:.1} a chunk"
+            ));
         }
         if let (Some(etcd), Some(leader)) = (etcd, leaders.1) {
             lab.runtime.block_on(puts(etcd, leader, parts, &mut peer))?;
@@ -66,7 +72,12 @@ async fn upload(vsd: &Vsd, leader: usize, figures: &mut Figures) -> BenchResult<
     Ok(bytes)
 }
 
-async fn puts(etcd: &Etcd, leader: usize, parts: Vec<Vec<u8>>, figures: &mut Figures) -> BenchResult<()> {
+async fn puts(
+    etcd: &Etcd,
+    leader: usize,
+    parts: Vec<Vec<u8>>,
+    figures: &mut Figures,
+) -> BenchResult<()> {
     let mut putter = etcd.putters(leader, 1).await?.pop().ok_or("no client")?;
     let (before, began) = (all_written_mb(&etcd.pids())?, Instant::now());
     for (no, part) in parts.into_iter().enumerate() {

@@ -62,7 +62,9 @@ impl VideoLibrary {
             roles: [Role::Uploader].into(),
             version: NodeSpec::own_version(),
         };
-        let Response::Node { node, .. } = self.propose(Command::NodeJoin { key: Uuid::new_v4(), spec }).await? else {
+        let Response::Node { node, .. } =
+            self.propose(Command::NodeJoin { key: Uuid::new_v4(), spec }).await?
+        else {
             return Err("the uploader was not registered".into());
         };
         self.uploader = node;
@@ -81,7 +83,9 @@ impl VideoLibrary {
         let end = Instant::now() + TIME_LIMIT;
         loop {
             match self.log.propose(self.leader, command.clone()).await {
-                Err(failure) if failure.code.is_retryable() && Instant::now() < end => tokio::time::sleep(PAUSE).await,
+                Err(failure) if failure.code.is_retryable() && Instant::now() < end => {
+                    tokio::time::sleep(PAUSE).await
+                }
                 answer => return Ok(answer?),
             }
         }
@@ -90,7 +94,11 @@ impl VideoLibrary {
 
 /// Creates the given number of videos.
 pub(crate) async fn create_videos(library: &VideoLibrary, count: u64) -> BenchResult<Vec<VideoId>> {
-    stream::iter(0..count).map(|nth| make(library, nth)).buffer_unordered(CONCURRENCY).try_collect().await
+    stream::iter(0..count)
+        .map(|nth| make(library, nth))
+        .buffer_unordered(CONCURRENCY)
+        .try_collect()
+        .await
 }
 
 async fn make(library: &VideoLibrary, nth: u64) -> BenchResult<VideoId> {
@@ -131,24 +139,38 @@ impl<'a> Upload<'a> {
             access: Default::default(),
         };
         match library.propose_with_retry(Command::UploadBegin(Box::new(begin))).await? {
-            Response::Opened { asset, version, ballot, .. } => Ok(Self { library, id, asset, version, ballot }),
+            Response::Opened { asset, version, ballot, .. } => {
+                Ok(Self { library, id, asset, version, ballot })
+            }
             other => Err(format!("not opened: {other:?}").into()),
         }
     }
 
     /// Builds a track and its manifest parts.
-    pub(crate) fn gather(&self, track: Track, segments: u64, chunks: usize, bytes: u32) -> (Track, Vec<EncodedPart>) {
-        let segment_us = if track.kind == TrackKind::Original { 0 } else { SEGMENT_SECONDS * 1_000_000 };
+    pub(crate) fn gather(
+        &self,
+        track: Track,
+        segments: u64,
+        chunks: usize,
+        bytes: u32,
+    ) -> (Track, Vec<EncodedPart>) {
+        let segment_us =
+            if track.kind == TrackKind::Original { 0 } else { SEGMENT_SECONDS * 1_000_000 };
         // unique for each video
         let name = format!("{} {}", self.id, track.name);
         let mut builder = TrackBuilder::new(track, self.ballot, Scheme::REPLICATED);
         let mut parts = Vec::new();
         for segment in 0..segments {
             let chunks = (0..chunks).map(|nth| format!("{name} {segment} {nth}").into()).collect();
-            for GroupData { no, data, .. } in builder.push_segment(segment * segment_us, segment_us, chunks) {
+            for GroupData { no, data, .. } in
+                builder.push_segment(segment * segment_us, segment_us, chunks)
+            {
                 // the bytes are never stored, so their length can be overstated
-                let data = data.iter().map(|chunk| ChunkRef { hash: Hash::of(chunk), bytes }).collect();
-                parts.extend(builder.group_stored(no, StoredGroup { data, ..StoredGroup::default() }));
+                let data =
+                    data.iter().map(|chunk| ChunkRef { hash: Hash::of(chunk), bytes }).collect();
+                parts.extend(
+                    builder.group_stored(no, StoredGroup { data, ..StoredGroup::default() }),
+                );
             }
         }
         let (track, last) = builder.finish();
@@ -158,7 +180,9 @@ impl<'a> Upload<'a> {
 
     pub(crate) async fn put(&self, part: EncodedPart) -> BenchResult<()> {
         let Self { asset, version, ballot, .. } = *self;
-        self.library.propose_with_retry(Command::PartPut { asset, version, ballot, part: part.bytes }).await?;
+        self.library
+            .propose_with_retry(Command::PartPut { asset, version, ballot, part: part.bytes })
+            .await?;
         Ok(())
     }
 
@@ -166,14 +190,26 @@ impl<'a> Upload<'a> {
     pub(crate) async fn finish(&self, original: Track) -> BenchResult<VideoId> {
         let (upload, ballot) = (self.id, self.ballot);
         let (sha256, bytes) = (original.sha256, original.bytes);
-        self.library.propose_with_retry(Command::UploadReceived { upload, ballot, sha256, bytes }).await?;
+        self.library
+            .propose_with_retry(Command::UploadReceived { upload, ballot, sha256, bytes })
+            .await?;
         let source = SourceInfo { container: "mp4".to_owned(), ..SourceInfo::default() };
-        let stored =
-            Command::OriginalStored { upload, ballot, source, track: Box::new(original), sidecars: Vec::new() };
+        let stored = Command::OriginalStored {
+            upload,
+            ballot,
+            source,
+            track: Box::new(original),
+            sidecars: Vec::new(),
+        };
         self.library.propose_with_retry(stored).await?;
-        let picture =
-            Track { width: 1280, height: 720, fps_milli: 25_000, ..Track::new("v0", TrackKind::Video, "h264") };
-        let sound = Track { sample_rate: 48_000, channels: 2, ..Track::new("a0", TrackKind::Audio, "aac") };
+        let picture = Track {
+            width: 1280,
+            height: 720,
+            fps_milli: 25_000,
+            ..Track::new("v0", TrackKind::Video, "h264")
+        };
+        let sound =
+            Track { sample_rate: 48_000, channels: 2, ..Track::new("a0", TrackKind::Audio, "aac") };
         let made = [
             self.gather(picture, SEGMENTS, PICTURE_CHUNKS, chunk_bytes_max()),
             self.gather(sound, SEGMENTS, 1, SOUND_CHUNK_BYTES),

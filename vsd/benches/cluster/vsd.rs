@@ -86,7 +86,11 @@ impl Vsd {
     }
 
     /// Clients that propose the same edits directly to the leader.
-    pub(crate) async fn committers(&self, leader: usize, count: usize) -> BenchResult<Vec<Committer>> {
+    pub(crate) async fn committers(
+        &self,
+        leader: usize,
+        count: usize,
+    ) -> BenchResult<Vec<Committer>> {
         let mut committers = Vec::new();
         for video in self.videos.iter().cycle().take(count) {
             committers.push(Committer { library: self.library(leader).await?, video: *video });
@@ -118,7 +122,8 @@ impl Vsd {
             match self.look().await {
                 Ok(leader) => return Ok(leader),
                 Err(why) if began.elapsed() > HEALTHY_TIMEOUT => {
-                    return Err(self.servers[0].failed(&format!("vsd: the cluster did not become healthy: {why}")));
+                    return Err(self.servers[0]
+                        .failed(&format!("vsd: the cluster did not become healthy: {why}")));
                 }
                 Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
             }
@@ -161,7 +166,8 @@ async fn client(server: &Server) -> BenchResult<Client> {
 
 async fn cluster_state(server: &Server) -> BenchResult<v1::ClusterState> {
     let client = client(server).await?;
-    let mut states = call(REQUEST_TIMEOUT, client.cluster().watch(v1::ClusterWatchRequest {})).await?;
+    let mut states =
+        call(REQUEST_TIMEOUT, client.cluster().watch(v1::ClusterWatchRequest {})).await?;
     let state = tokio::time::timeout(REQUEST_TIMEOUT, states.message()).await??;
     state.ok_or_else(|| format!("{} tells nothing", server.addr).into())
 }
@@ -186,7 +192,10 @@ impl FailoverTarget for Vsd {
     async fn writer(&self, first: usize) -> BenchResult<VsdWriter> {
         let mut addrs: Vec<_> = self.servers.iter().map(|server| server.addr.to_string()).collect();
         addrs.rotate_left(first);
-        Ok(VsdWriter { session: ClientSession::new(FailoverClient::new(addrs)), video: self.videos[0].to_string() })
+        Ok(VsdWriter {
+            session: ClientSession::new(FailoverClient::new(addrs)),
+            video: self.videos[0].to_string(),
+        })
     }
 }
 
@@ -201,7 +210,8 @@ impl Writer for VsdWriter {
         let began = Instant::now();
         loop {
             let request = edit(&self.video);
-            let edit = |client: Client, request| async move { client.meta().edit_video(request).await };
+            let edit =
+                |client: Client, request| async move { client.meta().edit_video(request).await };
             match self.session.mutate(WRITE_TIMEOUT, request, edit).await {
                 Ok(_) => return Ok(()),
                 // no quorum yet: retry
@@ -213,7 +223,11 @@ impl Writer for VsdWriter {
 }
 
 fn edit(video: &str) -> v1::EditVideoRequest {
-    v1::EditVideoRequest { video: video.to_owned(), description: Some(value()), ..v1::EditVideoRequest::default() }
+    v1::EditVideoRequest {
+        video: video.to_owned(),
+        description: Some(value()),
+        ..v1::EditVideoRequest::default()
+    }
 }
 
 /// Edits a video through the public API.
@@ -258,7 +272,8 @@ pub(crate) struct Reader {
 
 impl Caller for Reader {
     async fn call(&mut self) -> BenchResult<()> {
-        let request = v1::GetVideoRequest { video: self.video.clone(), ..v1::GetVideoRequest::default() };
+        let request =
+            v1::GetVideoRequest { video: self.video.clone(), ..v1::GetVideoRequest::default() };
         self.meta.get_video(request).await?;
         Ok(())
     }

@@ -8,7 +8,11 @@ use super::{
 };
 
 /// Appends the pieces to a new file, syncing at the given byte interval and at the end. Returns MB/s.
-pub(crate) fn write_baseline<P: AsRef<[u8]>>(path: &Path, pieces: &[P], sync_bytes: usize) -> BenchResult<f64> {
+pub(crate) fn write_baseline<P: AsRef<[u8]>>(
+    path: &Path,
+    pieces: &[P],
+    sync_bytes: usize,
+) -> BenchResult<f64> {
     let file = File::create(path)?;
     let (written, took) = timed(|| -> std::io::Result<usize> {
         let (mut end, mut unsynced) = (0, 0);

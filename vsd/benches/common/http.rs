@@ -70,7 +70,8 @@ impl Connection {
     }
 
     pub(crate) fn get(&mut self, path: &str) -> BenchResult<&[u8]> {
-        self.stream.write_all(format!("GET {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
+        self.stream
+            .write_all(format!("GET {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
         let (mut filled, mut wanted) = (0, None);
         while wanted.as_ref().is_none_or(|body: &Range<usize>| filled < body.end) {
             match self.stream.read(&mut self.buffer[filled..])? {
@@ -87,10 +88,14 @@ impl Connection {
 
 /// Where the body is, once the header is complete.
 fn body_range(begin: &[u8], path: &str) -> BenchResult<Option<Range<usize>>> {
-    let Some(end) = begin.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(None) };
+    let Some(end) = begin.windows(4).position(|window| window == b"\r\n\r\n") else {
+        return Ok(None);
+    };
     let head = String::from_utf8_lossy(&begin[..end]).to_lowercase();
-    let length =
-        head.lines().find_map(|line| line.strip_prefix("content-length:")).map(|value| value.trim().parse::<usize>());
+    let length = head
+        .lines()
+        .find_map(|line| line.strip_prefix("content-length:"))
+        .map(|value| value.trim().parse::<usize>());
     match length {
         Some(Ok(bytes)) if head.starts_with("http/1.1 200") => Ok(Some(end + 4..end + 4 + bytes)),
         _ => Err(format!("{path}: {head}").into()),

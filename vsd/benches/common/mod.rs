@@ -28,7 +28,10 @@ impl Options {
     /// Parses `[--quick] [--json FILE] [PART…]`.
     pub(crate) fn parse(args: &[String], parts: &[&str]) -> BenchResult<Self> {
         let is_set = |value: std::ffi::OsString| !value.is_empty() && value != "0";
-        let mut options = Self { is_quick: std::env::var_os("BENCH_QUICK").is_some_and(is_set), ..Self::default() };
+        let mut options = Self {
+            is_quick: std::env::var_os("BENCH_QUICK").is_some_and(is_set),
+            ..Self::default()
+        };
         let mut args = args.iter();
         while let Some(arg) = args.next() {
             match arg.as_str() {
@@ -36,8 +39,10 @@ impl Options {
                 "--json" => options.json = Some(args.next().ok_or("--json needs a file")?.into()),
                 part if parts.contains(&part) => options.only.push(part.to_owned()),
                 other => {
-                    let usage =
-                        format!("usage: [--quick] [--json FILE] [PART…], where PART is one of {}", parts.join(", "));
+                    let usage = format!(
+                        "usage: [--quick] [--json FILE] [PART…], where PART is one of {}",
+                        parts.join(", ")
+                    );
                     return Err(format!("`{other}`? {usage}").into());
                 }
             }

@@ -21,7 +21,10 @@ pub(crate) fn find_or_install<T>(package: &str, find: impl Fn() -> Option<T>) ->
 fn find(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     let sbin = [PathBuf::from("/usr/sbin"), PathBuf::from("/usr/local/sbin")];
-    std::env::split_paths(&path).chain(sbin).map(|folder| folder.join(name)).find(|program| program.is_file())
+    std::env::split_paths(&path)
+        .chain(sbin)
+        .map(|folder| folder.join(name))
+        .find(|program| program.is_file())
 }
 
 fn install(package: &str) -> Option<()> {

@@ -52,7 +52,9 @@ impl Server {
         fs::create_dir_all(dir)?;
         let addr = free_addr()?;
         let mut command = Command::new(env!("CARGO_BIN_EXE_vsd"));
-        command.args(["serve", "--listen", &addr.to_string(), "--set", "log.level=error"]).args(args);
+        command
+            .args(["serve", "--listen", &addr.to_string(), "--set", "log.level=error"])
+            .args(args);
         command.arg("--data-dir").arg(dir.join("data")).env("HOME", dir);
         Self::new(addr, command, &dir.join("log"))
     }
@@ -115,7 +117,8 @@ impl Drop for Server {
     /// Uses a signal that lets the server stop its children.
     fn drop(&mut self) {
         if let Some(child) = &mut self.child {
-            let _ = kill(Pid::from_raw(i32::try_from(child.id()).unwrap_or(i32::MAX)), Signal::SIGTERM);
+            let _ =
+                kill(Pid::from_raw(i32::try_from(child.id()).unwrap_or(i32::MAX)), Signal::SIGTERM);
             let began = Instant::now();
             while matches!(child.try_wait(), Ok(None)) && began.elapsed() < START {
                 thread::sleep(POLL_INTERVAL);
@@ -146,7 +149,9 @@ pub(crate) fn await_listening(addr: SocketAddr) -> BenchResult<()> {
     loop {
         match TcpStream::connect(addr) {
             Ok(_) => return Ok(()),
-            Err(error) if error.kind() != ErrorKind::ConnectionRefused || began.elapsed() > START => {
+            Err(error)
+                if error.kind() != ErrorKind::ConnectionRefused || began.elapsed() > START =>
+            {
                 return Err(format!("no answer from {addr}: {error}").into());
             }
             Err(_) => thread::sleep(POLL_INTERVAL),
@@ -169,7 +174,8 @@ fn is_ready(addr: SocketAddr) -> bool {
     let ask = || -> std::io::Result<bool> {
         let mut stream = TcpStream::connect(addr)?;
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-        stream.write_all(b"GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n")?;
+        stream
+            .write_all(b"GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n")?;
         let mut answer = [0; 12];
         stream.read_exact(&mut answer)?;
         Ok(answer.ends_with(b"200"))
@@ -181,11 +187,15 @@ fn is_ready(addr: SocketAddr) -> bool {
 pub(crate) fn cpu_time_ms(servers: &[u32]) -> BenchResult<f64> {
     let mut spent = 0.0;
     for entry in fs::read_dir("/proc")? {
-        let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse::<u32>().ok()) else { continue };
+        let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse::<u32>().ok())
+        else {
+            continue;
+        };
         let Ok(stat) = fs::read_to_string(format!("/proc/{pid}/stat")) else { continue };
         let Some((_, fields)) = stat.rsplit_once(") ") else { continue };
         let fields: Vec<&str> = fields.split(' ').collect();
-        if servers.contains(&pid) || fields[1].parse().is_ok_and(|parent| servers.contains(&parent)) {
+        if servers.contains(&pid) || fields[1].parse().is_ok_and(|parent| servers.contains(&parent))
+        {
             spent += (fields[11].parse::<f64>()? + fields[12].parse::<f64>()?) * TICK_MS;
         }
     }
@@ -205,7 +215,9 @@ pub(crate) fn resident_mb(pid: u32) -> BenchResult<f64> {
 fn figure(file: &str, name: &str) -> BenchResult<f64> {
     let text = fs::read_to_string(file)?;
     let line = text.lines().find_map(|line| line.strip_prefix(name));
-    let value = line.and_then(|line| line.split_whitespace().next()).ok_or_else(|| format!("no {name} in {file}"))?;
+    let value = line
+        .and_then(|line| line.split_whitespace().next())
+        .ok_or_else(|| format!("no {name} in {file}"))?;
     Ok(value.parse()?)
 }
 

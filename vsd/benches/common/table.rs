@@ -120,7 +120,10 @@ pub(crate) struct Table {
 
 impl Table {
     pub(crate) fn new(is_quick: bool) -> Self {
-        print_line(&format!("{:<44} {:>12} {:>12}  {:<22} {:<8}", "", "ours", "peer", "ratio (least, most)", "target"));
+        print_line(&format!(
+            "{:<44} {:>12} {:>12}  {:<22} {:<8}",
+            "", "ours", "peer", "ratio (least, most)", "target"
+        ));
         Self { rows: Vec::new(), is_quick, missed: 0 }
     }
 
@@ -142,7 +145,9 @@ impl Table {
             None => format!("({}, {})", shown(least), shown(most)),
         };
         let (what, ours, unit) = (row.what, shown(row.ours.median()), row.unit);
-        print_line(&format!("{what:<44} {ours:>12} {peer:>12}  {spread:<22} {target:<8} {verdict:<6} {unit}{name}"));
+        print_line(&format!(
+            "{what:<44} {ours:>12} {peer:>12}  {spread:<22} {target:<8} {verdict:<6} {unit}{name}"
+        ));
         self.rows.push(json!({
             "what": what, "unit": unit, "ours": row.ours.0,
             "peer": row.peer.map(|(name, _)| name), "peer_figures": row.peer.map(|(_, peer)| &peer.0),

@@ -69,15 +69,18 @@ impl Tools {
 
     pub(crate) fn video(&self, id: &str) -> BenchResult<Video> {
         let shown = self.vsctl(&["show", id])?;
-        let number = |value: &Value| value.as_u64().ok_or_else(|| format!("a figure is missing: {shown}"));
-        let chunks = shown["tracks"].as_array().into_iter().flatten().map(|track| number(&track["chunks"]));
+        let number =
+            |value: &Value| value.as_u64().ok_or_else(|| format!("a figure is missing: {shown}"));
+        let chunks =
+            shown["tracks"].as_array().into_iter().flatten().map(|track| number(&track["chunks"]));
         let chunks = chunks.sum::<Result<_, _>>()?;
         Ok(Video {
             id: id.to_owned(),
             logical_bytes: number(&shown["logical_bytes"])? as f64,
             physical_bytes: number(&shown["physical_bytes"])? as f64,
             chunks,
-            is_whole: number(&shown["redundancy"]["healthy"])? == chunks && shown["redundancy"]["owed"] == 0,
+            is_whole: number(&shown["redundancy"]["healthy"])? == chunks
+                && shown["redundancy"]["owed"] == 0,
         })
     }
 
@@ -92,11 +95,17 @@ impl Tools {
     pub(crate) fn command(&self, name: &str) -> BenchResult<Command> {
         let program = Path::new(env!("CARGO_BIN_EXE_vsd")).with_file_name(name);
         if !program.is_file() {
-            return Err(format!("{} is missing; build it first, as `make bench` does", program.display()).into());
+            return Err(format!(
+                "{} is missing; build it first, as `make bench` does",
+                program.display()
+            )
+            .into());
         }
         let mut command = Command::new(program);
         command.env("HOME", &self.home).env("XDG_CONFIG_HOME", self.home.join("config"));
-        command.env("XDG_STATE_HOME", self.home.join("state")).env("XDG_CACHE_HOME", self.home.join("cache"));
+        command
+            .env("XDG_STATE_HOME", self.home.join("state"))
+            .env("XDG_CACHE_HOME", self.home.join("cache"));
         command.env("VSCTL_ENDPOINT", &self.endpoints).env("VSPLAY_ENDPOINT", &self.endpoints);
         Ok(command)
     }
@@ -116,7 +125,8 @@ pub(crate) fn output_of(name: &str, output: std::process::Output) -> BenchResult
         true => Ok(output.stdout),
         false => {
             let printed = [&output.stdout[..], &output.stderr].concat();
-            Err(format!("{name} {}: {}", output.status, String::from_utf8_lossy(&printed).trim()).into())
+            Err(format!("{name} {}: {}", output.status, String::from_utf8_lossy(&printed).trim())
+                .into())
         }
     }
 }
@@ -131,9 +141,34 @@ pub(crate) fn make_video(folder: &Path, mbit_s: u32, seconds: u32) -> BenchResul
     let picture = format!("testsrc2=size=320x180:rate={FRAME_RATE},noise=alls=60:allf=t");
     let mut command = Command::new(package::program("ffmpeg", "ffmpeg")?);
     command.args(["-nostdin", "-v", "error", "-y", "-f", "lavfi", "-i", &picture]);
-    command.args(["-f", "lavfi", "-i", "sine=frequency=440:beep_factor=4", "-t", &seconds.to_string()]);
-    command.args(["-c:v", "libx264", "-preset", "ultrafast", "-pix_fmt", "yuv420p", "-g", KEYFRAME_FRAMES]);
-    command.args(["-b:v", &rate, "-maxrate", &rate, "-bufsize", &rate, "-x264-params", "nal-hrd=cbr"]);
+    command.args([
+        "-f",
+        "lavfi",
+        "-i",
+        "sine=frequency=440:beep_factor=4",
+        "-t",
+        &seconds.to_string(),
+    ]);
+    command.args([
+        "-c:v",
+        "libx264",
+        "-preset",
+        "ultrafast",
+        "-pix_fmt",
+        "yuv420p",
+        "-g",
+        KEYFRAME_FRAMES,
+    ]);
+    command.args([
+        "-b:v",
+        &rate,
+        "-maxrate",
+        &rate,
+        "-bufsize",
+        &rate,
+        "-x264-params",
+        "nal-hrd=cbr",
+    ]);
     command.args(["-c:a", "aac", "-b:a", &format!("{SOUND_KBIT_S}k")]).arg(&path);
     output_of("ffmpeg", command.output()?)?;
     Ok(path)

@@ -30,7 +30,10 @@ const BUFFER_S: f64 = 12.0;
 type Piece = (f64, String);
 
 fn main() -> ExitCode {
-    common::exit(Options::parse(&common::args(), &["cached", "uncached"]).and_then(|options| measure(&options)))
+    common::exit(
+        Options::parse(&common::args(), &["cached", "uncached"])
+            .and_then(|options| measure(&options)),
+    )
 }
 
 fn measure(options: &Options) -> BenchResult<()> {
@@ -38,11 +41,13 @@ fn measure(options: &Options) -> BenchResult<()> {
     let (film_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
     let film = make_video(root.path(), MBIT_S, film_s)?;
     // all of the film fits into the one cache, and a twelfth of it into the other
-    for (part, cache) in
-        [("cached", "256MiB"), ("uncached", "16MiB")].into_iter().filter(|(part, _)| options.wants(part))
+    for (part, cache) in [("cached", "256MiB"), ("uncached", "16MiB")]
+        .into_iter()
+        .filter(|(part, _)| options.wants(part))
     {
         let dir = root.path().join(part);
-        let mut vsd = Server::vsd(&dir, &["--bootstrap", "--set", &format!("gateway.cache={cache}")])?;
+        let mut vsd =
+            Server::vsd(&dir, &["--bootstrap", "--set", &format!("gateway.cache={cache}")])?;
         vsd.start()?;
         vsd.await_ready()?;
         let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&film, "auto")?;
@@ -58,13 +63,17 @@ fn list_pieces(vsd: &Server, id: &str) -> BenchResult<Vec<Piece>> {
     let mut connection = Connection::open(vsd.addr)?;
     let mut text = |path: &str| BenchResult::Ok(String::from_utf8(connection.get(path)?.to_vec())?);
     let mut pieces = Vec::new();
-    for folder in
-        text(&format!("/videos/{id}/master.m3u8"))?.split(['"', '\n']).filter_map(|url| url.strip_suffix("/index.m3u8"))
+    for folder in text(&format!("/videos/{id}/master.m3u8"))?
+        .split(['"', '\n'])
+        .filter_map(|url| url.strip_suffix("/index.m3u8"))
     {
         let mut start_s = 0.0;
         for entry in text(&format!("/videos/{id}/{folder}/index.m3u8"))?.split("#EXTINF:").skip(1) {
             let (length_s, rest) = entry.split_once(",\n").ok_or("a piece without a name")?;
-            pieces.push((start_s, format!("/videos/{id}/{folder}/{}", rest.lines().next().unwrap_or_default())));
+            pieces.push((
+                start_s,
+                format!("/videos/{id}/{folder}/{}", rest.lines().next().unwrap_or_default()),
+            ));
             start_s += length_s.parse::<f64>()?;
         }
     }
@@ -80,7 +89,8 @@ fn beside_nginx(
     pieces: &[Piece],
     rounds: usize,
 ) -> BenchResult<()> {
-    let (paths, files) = (pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>(), dir.join("files"));
+    let (paths, files) =
+        (pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>(), dir.join("files"));
     let mut connection = Connection::open(vsd.addr)?;
     for path in &paths {
         let file = files.join(&path[1..]);
@@ -89,13 +99,34 @@ fn beside_nginx(
     }
     let nginx = nginx::start(dir, &files)?;
     let (mut own_cost, mut peer_cost) = (Samples::default(), Samples::default());
-    let run = |server: &Server, cost: &mut Samples| load(server.addr, server.pid(), &paths, IN_FLIGHT, 1.5, cost);
-    let (ours, peer) = run_alternating(rounds, |_| run(vsd, &mut own_cost), |_| run(&nginx, &mut peer_cost))?;
+    let run = |server: &Server, cost: &mut Samples| {
+        load(server.addr, server.pid(), &paths, IN_FLIGHT, 1.5, cost)
+    };
+    let (ours, peer) =
+        run_alternating(rounds, |_| run(vsd, &mut own_cost), |_| run(&nginx, &mut peer_cost))?;
     for (what, unit, ours, peer, target) in [
-        (&*format!("{part} pieces, {IN_FLIGHT} in flight"), "MB/s", &ours, &peer, Target::AtLeast(0.8)),
-        ("  … processor time of the server", "core-ms a piece", &own_cost, &peer_cost, Target::AtMost(2.0)),
+        (
+            &*format!("{part} pieces, {IN_FLIGHT} in flight"),
+            "MB/s",
+            &ours,
+            &peer,
+            Target::AtLeast(0.8),
+        ),
+        (
+            "  … processor time of the server",
+            "core-ms a piece",
+            &own_cost,
+            &peer_cost,
+            Target::AtMost(2.0),
+        ),
     ] {
-        table.row(&Row { what, unit, ours, peer: Some(("nginx, sendfile", peer)), target: Some(target) });
+        table.row(&Row {
+            what,
+            unit,
+            ours,
+            peer: Some(("nginx, sendfile", peer)),
+            target: Some(target),
+        });
     }
     Ok(())
 }
@@ -103,24 +134,29 @@ fn beside_nginx(
 /// All start at once, each at another place of the film.
 fn players(table: &mut Table, vsd: &Server, pieces: &[Piece], watched_s: f64) -> BenchResult<()> {
     let (addr, spent_ms, began) = (vsd.addr, cpu_time_ms(&[vsd.pid()])?, Instant::now());
-    let last_start = pieces.partition_point(|(at_s, _)| at_s + watched_s + BUFFER_S < pieces[pieces.len() - 1].0);
+    let last_start = pieces
+        .partition_point(|(at_s, _)| at_s + watched_s + BUFFER_S < pieces[pieces.len() - 1].0);
     let watch = move |pieces: &[Piece]| -> BenchResult<(f64, f64)> {
         let mut connection = Connection::open(addr)?;
         pieces[..2].iter().try_for_each(|(_, path)| connection.get(path).map(drop))?;
-        let (startup_ms, playing, mut stalls) = (began.elapsed().as_secs_f64() * 1e3, Instant::now(), 0.0);
+        let (startup_ms, playing, mut stalls) =
+            (began.elapsed().as_secs_f64() * 1e3, Instant::now(), 0.0);
         for (due_s, path) in pieces[2..].iter().map(|(at_s, path)| (at_s - pieces[0].0, path)) {
             if due_s > watched_s + BUFFER_S {
                 break;
             }
-            thread::sleep(Duration::from_secs_f64((due_s - BUFFER_S - playing.elapsed().as_secs_f64()).max(0.0)));
+            thread::sleep(Duration::from_secs_f64(
+                (due_s - BUFFER_S - playing.elapsed().as_secs_f64()).max(0.0),
+            ));
             connection.get(path)?;
             stalls += f64::from(playing.elapsed().as_secs_f64() > due_s);
         }
         Ok((startup_ms, stalls))
     };
     let watched = thread::scope(|scope| {
-        let players: Vec<_> =
-            (0..PLAYERS).map(|nth| scope.spawn(move || watch(&pieces[nth * last_start / PLAYERS..]))).collect();
+        let players: Vec<_> = (0..PLAYERS)
+            .map(|nth| scope.spawn(move || watch(&pieces[nth * last_start / PLAYERS..])))
+            .collect();
         players
             .into_iter()
             .map(|player| player.join().unwrap_or(Err("panicked".into())))

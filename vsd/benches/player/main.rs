@@ -26,7 +26,10 @@ const CLIP_S: u32 = 11;
 const SLOW_BYTES_PER_S: f64 = 20e3;
 
 fn main() -> ExitCode {
-    common::exit(Options::parse(&common::args(), &["picture", "seek", "keys"]).and_then(|options| measure(&options)))
+    common::exit(
+        Options::parse(&common::args(), &["picture", "seek", "keys"])
+            .and_then(|options| measure(&options)),
+    )
 }
 
 fn measure(options: &Options) -> BenchResult<()> {
@@ -39,8 +42,10 @@ fn measure(options: &Options) -> BenchResult<()> {
     let film = make_film(root.path(), "854x480 -b:v 1M", 600)?;
     let id = tools.upload(&film, "auto")?;
     let play = |id: &str, mode: &str, bytes_per_s| {
-        let mut terminal =
-            Terminal::open(tools.command("vsplay")?.args([id, "--no-resume", "--video", mode]), bytes_per_s)?;
+        let mut terminal = Terminal::open(
+            tools.command("vsplay")?.args([id, "--no-resume", "--video", mode]),
+            bytes_per_s,
+        )?;
         terminal.press("\t", has_picture)?;
         sleep(Duration::from_secs(1));
         BenchResult::Ok(terminal)
@@ -51,7 +56,10 @@ fn measure(options: &Options) -> BenchResult<()> {
     if options.wants("picture") {
         let mut mpv = Command::new(package::program("mpv", "mpv")?);
         let (_, peer) = watch(
-            &Terminal::open(mpv.args(["--no-config", "--really-quiet", "--vo=tct"]).arg(&film), f64::INFINITY)?,
+            &Terminal::open(
+                mpv.args(["--no-config", "--really-quiet", "--vo=tct"]).arg(&film),
+                f64::INFINITY,
+            )?,
             rounds,
         )?;
         for mode in ["half", "quadrant", "octant", "sixel", "kitty"] {
@@ -96,7 +104,13 @@ fn measure(options: &Options) -> BenchResult<()> {
             took.push(terminal.press(" ", |update| update.contains("PAUSED"))?);
             terminal.press(" ", |update| update.contains("PLAYING"))?;
         }
-        row("from a key to its answer, at 20 kB/s", "ms", &took, None, Some(Target::OursAtMost(100.0)));
+        row(
+            "from a key to its answer, at 20 kB/s",
+            "ms",
+            &took,
+            None,
+            Some(Target::OursAtMost(100.0)),
+        );
     }
     table.close(options.json.as_deref())
 }
@@ -114,7 +128,11 @@ fn make_film(folder: &Path, format: &str, seconds: u32) -> BenchResult<PathBuf> 
     for args in [clip, format!("-stream_loop -1 -i clip.mp4 -c copy -t {seconds} {name}")] {
         output_of(
             "ffmpeg",
-            Command::new("ffmpeg").args(["-v", "error", "-y"]).args(args.split(' ')).current_dir(folder).output()?,
+            Command::new("ffmpeg")
+                .args(["-v", "error", "-y"])
+                .args(args.split(' '))
+                .current_dir(folder)
+                .output()?,
         )?;
     }
     Ok(folder.join(name))

@@ -24,7 +24,10 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     pub(crate) fn open(command: &mut Command, bytes_per_s: f64) -> BenchResult<Self> {
-        let pty = openpty(Some(&Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 }), None)?;
+        let pty = openpty(
+            Some(&Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 }),
+            None,
+        )?;
         command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
         let child = command.stdin(pty.slave.try_clone()?).stdout(pty.slave).spawn()?;
         let keys = File::from(pty.master);
@@ -50,13 +53,17 @@ impl Terminal {
     }
 
     /// Milliseconds from a key to its answer.
-    pub(crate) fn press(&mut self, key: &str, is_answer: impl Fn(&str) -> bool) -> BenchResult<f64> {
+    pub(crate) fn press(
+        &mut self,
+        key: &str,
+        is_answer: impl Fn(&str) -> bool,
+    ) -> BenchResult<f64> {
         self.updates.try_iter().for_each(drop);
         let began = Instant::now();
         self.keys.write_all(key.as_bytes())?;
-        while !is_answer(
-            &self.updates.recv_timeout(Duration::from_secs(10).checked_sub(began.elapsed()).ok_or("no answer")?)?,
-        ) {}
+        while !is_answer(&self.updates.recv_timeout(
+            Duration::from_secs(10).checked_sub(began.elapsed()).ok_or("no answer")?,
+        )?) {}
         Ok(began.elapsed().as_secs_f64() * 1e3)
     }
 }

@@ -33,13 +33,21 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             let ours: Samples = (1..=lab.effort.rounds as u64).map(round).collect();
             let what = format!("{CHUNKS} chunks on {nodes} nodes, {scheme}");
             let unit = "% deviation of mean";
-            lab.table.row(&Row { what: &what, unit, ours: &ours, peer: None, target: Some(TARGET) });
+            lab.table.row(&Row {
+                what: &what,
+                unit,
+                ours: &ours,
+                peer: None,
+                target: Some(TARGET),
+            });
         }
     }
     for nodes in [10, 100, 1_000] {
         let before = placement::compute_layout(Epoch(1), None, (1..nodes).map(equal).collect());
-        let next = || placement::compute_layout(Epoch(2), Some(&before), (1..=nodes).map(equal).collect());
-        let ours: Samples = (0..lab.effort.repairs).map(|_| timed(next).1.as_secs_f64() * 1e3).collect();
+        let next =
+            || placement::compute_layout(Epoch(2), Some(&before), (1..=nodes).map(equal).collect());
+        let ours: Samples =
+            (0..lab.effort.repairs).map(|_| timed(next).1.as_secs_f64() * 1e3).collect();
         lab.table.row(&Row {
             what: &format!("layout for node {nodes}"),
             unit: "ms",
@@ -87,7 +95,9 @@ pub(crate) fn groups(round: u64, scheme: Scheme) -> Vec<ChunkGroup> {
         ChunkGroup::stripe(AssetId(round), "v0", stripe, members, STRIPE_DATA)
     };
     match scheme {
-        Scheme::Replicate(copies) => (0..CHUNKS).map(|nth| ChunkGroup::replicated(chunk(nth), copies)).collect(),
+        Scheme::Replicate(copies) => {
+            (0..CHUNKS).map(|nth| ChunkGroup::replicated(chunk(nth), copies)).collect()
+        }
         Scheme::Erasure { .. } => (0..CHUNKS / STRIPE_DATA as u64).map(stripe).collect(),
     }
 }

@@ -39,7 +39,9 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         }
     };
     for (count, place) in PLACES {
-        let stripes = (0..count as u64).map(|nth| Stripe::new(nth, isal.as_ref())).collect::<BenchResult<Vec<_>>>()?;
+        let stripes = (0..count as u64)
+            .map(|nth| Stripe::new(nth, isal.as_ref()))
+            .collect::<BenchResult<Vec<_>>>()?;
         encode(lab, stripes.clone(), isal.as_ref(), place)?;
         rebuild(lab, stripes, isal.as_ref(), place)?;
     }
@@ -57,7 +59,8 @@ struct Stripe {
 impl Stripe {
     fn new(nth: u64, isal: Option<&Isal>) -> BenchResult<Self> {
         let seed = nth * STRIPE_DATA as u64;
-        let data: Vec<_> = (seed..seed + STRIPE_DATA as u64).map(|seed| random_bytes(seed, CHUNK_BYTES)).collect();
+        let data: Vec<_> =
+            (seed..seed + STRIPE_DATA as u64).map(|seed| random_bytes(seed, CHUNK_BYTES)).collect();
         let mut peer_parity = vec![vec![0; CHUNK_BYTES]; STRIPE_PARITY];
         isal.map_or(Ok(()), |isal| isal.encode(&data, &mut peer_parity))?;
         Ok(Self { parity: stripe::encode(&data), peer_parity, data })
@@ -77,7 +80,12 @@ impl Stripe {
     }
 }
 
-fn encode(lab: &mut BenchContext<'_>, mut stripes: Vec<Stripe>, isal: Option<&Isal>, place: &str) -> BenchResult<()> {
+fn encode(
+    lab: &mut BenchContext<'_>,
+    mut stripes: Vec<Stripe>,
+    isal: Option<&Isal>,
+    place: &str,
+) -> BenchResult<()> {
     let mut peer_stripes = stripes.clone();
     let ours = |nth: usize| {
         let at = nth % stripes.len();
@@ -94,7 +102,12 @@ fn encode(lab: &mut BenchContext<'_>, mut stripes: Vec<Stripe>, isal: Option<&Is
     compare(lab, &format!("encode RS(3+2) of 2 MiB, {place}"), ours, peer)
 }
 
-fn rebuild(lab: &mut BenchContext<'_>, stripes: Vec<Stripe>, isal: Option<&Isal>, place: &str) -> BenchResult<()> {
+fn rebuild(
+    lab: &mut BenchContext<'_>,
+    stripes: Vec<Stripe>,
+    isal: Option<&Isal>,
+    place: &str,
+) -> BenchResult<()> {
     let lengths = [u32::try_from(CHUNK_BYTES)?; STRIPE_DATA + STRIPE_PARITY];
     let mut results = vec![vec![vec![0; CHUNK_BYTES]; LOST.len()]; stripes.len()];
     let mut peer_results = results.clone();
@@ -107,7 +120,8 @@ fn rebuild(lab: &mut BenchContext<'_>, stripes: Vec<Stripe>, isal: Option<&Isal>
         |nth: usize| {
             let at = nth % stripes.len();
             let left = stripes[at].left(&stripes[at].peer_parity);
-            let left: Vec<_> = left.iter().enumerate().filter_map(|(at, member)| Some((at, (*member)?))).collect();
+            let left: Vec<_> =
+                left.iter().enumerate().filter_map(|(at, member)| Some((at, (*member)?))).collect();
             isal.rebuild(&left, &LOST, &mut peer_results[at])
         }
     });
@@ -132,7 +146,13 @@ fn compare(
         None => ((0..rounds).map(&mut ours).collect::<BenchResult<Samples>>()?, None),
     };
     let peer = peer.as_ref().map(|peer| ("ISA-L", peer));
-    lab.table.row(&Row { what, unit: "MB/s of data", ours: &ours, peer, target: peer.map(|_| TARGET) });
+    lab.table.row(&Row {
+        what,
+        unit: "MB/s of data",
+        ours: &ours,
+        peer,
+        target: peer.map(|_| TARGET),
+    });
     Ok(())
 }
 

@@ -49,7 +49,11 @@ impl Isal {
     }
 
     pub(crate) fn encode(&self, data: &[Vec<u8>], parity: &mut [Vec<u8>]) -> BenchResult<()> {
-        self.combine(&self.matrix[self.data * self.data..], &data.iter().collect::<Vec<_>>(), parity)
+        self.combine(
+            &self.matrix[self.data * self.data..],
+            &data.iter().collect::<Vec<_>>(),
+            parity,
+        )
     }
 
     /// Rebuilds the data members `lost`. `from` must have as many members as the stripe has data members.
@@ -60,13 +64,15 @@ impl Isal {
         results: &mut [Vec<u8>],
     ) -> BenchResult<()> {
         let data = self.data;
-        let mut rows: Vec<u8> = from.iter().flat_map(|(at, _)| self.row(&self.matrix, *at)).copied().collect();
+        let mut rows: Vec<u8> =
+            from.iter().flat_map(|(at, _)| self.row(&self.matrix, *at)).copied().collect();
         let mut inverse = vec![0; data * data];
         if rows.len() != inverse.len() {
             return Err("ISA-L needs as many members as there are data members".into());
         }
         // SAFETY: both are square matrices of this size.
-        if unsafe { (self.invert_matrix)(rows.as_mut_ptr(), inverse.as_mut_ptr(), int(data)?) } != 0 {
+        if unsafe { (self.invert_matrix)(rows.as_mut_ptr(), inverse.as_mut_ptr(), int(data)?) } != 0
+        {
             return Err("ISA-L cannot invert the matrix".into());
         }
         let wanted: Vec<u8> = lost.iter().flat_map(|at| self.row(&inverse, *at)).copied().collect();
@@ -78,10 +84,17 @@ impl Isal {
     }
 
     /// Computes each result as a linear combination of the inputs.
-    fn combine(&self, coefficients: &[u8], inputs: &[&Vec<u8>], results: &mut [Vec<u8>]) -> BenchResult<()> {
+    fn combine(
+        &self,
+        coefficients: &[u8],
+        inputs: &[&Vec<u8>],
+        results: &mut [Vec<u8>],
+    ) -> BenchResult<()> {
         let length = inputs.first().map_or(0, |input| input.len());
-        let equal = inputs.iter().all(|input| input.len() == length) && results.iter().all(|out| out.len() == length);
-        if !equal || inputs.len() != self.data || coefficients.len() != inputs.len() * results.len() {
+        let equal = inputs.iter().all(|input| input.len() == length)
+            && results.iter().all(|out| out.len() == length);
+        if !equal || inputs.len() != self.data || coefficients.len() != inputs.len() * results.len()
+        {
             return Err("ISA-L needs members of one length, and a coefficient for each pair".into());
         }
         let (rows, columns) = (int(results.len())?, int(inputs.len())?);
@@ -92,7 +105,14 @@ impl Isal {
         // SAFETY: the tables have the required size, all members have `length` bytes, and only the results are written.
         unsafe {
             (self.init_tables)(columns, rows, coefficients.as_mut_ptr(), tables.as_mut_ptr());
-            (self.encode_data)(int(length)?, columns, rows, tables.as_mut_ptr(), from.as_mut_ptr(), to.as_mut_ptr());
+            (self.encode_data)(
+                int(length)?,
+                columns,
+                rows,
+                tables.as_mut_ptr(),
+                from.as_mut_ptr(),
+                to.as_mut_ptr(),
+            );
         }
         Ok(())
     }

@@ -105,7 +105,12 @@ fn measure(options: &Options) -> BenchResult<()> {
     let root = common::scratch()?;
     let runtime = Runtime::new()?;
     let effort = if options.is_quick { QUICK } else { FULL };
-    let mut lab = BenchContext { table: Table::new(options.is_quick), runtime: &runtime, root: root.path(), effort };
+    let mut lab = BenchContext {
+        table: Table::new(options.is_quick),
+        runtime: &runtime,
+        root: root.path(),
+        effort,
+    };
     for (_, measure) in PARTS.iter().filter(|(name, _)| options.wants(name)) {
         measure(&mut lab)?;
     }

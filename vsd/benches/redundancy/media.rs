@@ -34,7 +34,12 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 /// Runs a program in the folder of its input.
 fn run(program: &str, before: &str, input: &Path, after: &str) -> BenchResult<()> {
     let mut command = Command::new(program);
-    command.args(["-v", "error"]).args(before.split_whitespace()).arg("-i").arg(input).args(after.split_whitespace());
+    command
+        .args(["-v", "error"])
+        .args(before.split_whitespace())
+        .arg("-i")
+        .arg(input)
+        .args(after.split_whitespace());
     output_of(program, command.current_dir(input.parent().ok_or("no folder")?).output()?).map(drop)
 }
 
@@ -47,9 +52,15 @@ fn many_tracks(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path) -> 
     fs::write(lab.root.join("a.srt"), "1\n00:00:01,000 --> 00:00:02,000\nhello\n")?;
     let maps = "-map 0:a ".repeat(22) + &"-map 1 ".repeat(47);
     run("ffmpeg", "", film, "-c:v copy -c:a aac one.mkv")?;
-    run("ffmpeg", "", &lab.root.join("one.mkv"), &format!("-i a.srt -map 0:v {maps} -c copy many.mkv"))?;
+    run(
+        "ffmpeg",
+        "",
+        &lab.root.join("one.mkv"),
+        &format!("-i a.srt -map 0:v {maps} -c copy many.mkv"),
+    )?;
     let upload = |name| seconds(|| node.tools.upload(&lab.root.join(name), "auto"));
-    let (ours, peer) = run_alternating(lab.effort.rounds, |_| upload("many.mkv"), |_| upload("one.mkv"))?;
+    let (ours, peer) =
+        run_alternating(lab.effort.rounds, |_| upload("many.mkv"), |_| upload("one.mkv"))?;
     let (peer, target) = (Some(("with one sound track", &peer)), Some(Target::AtMost(1.5)));
     lab.table.row(&Row { what: "upload of 70 tracks", unit: "s", ours: &ours, peer, target });
     Ok(())
@@ -57,7 +68,8 @@ fn many_tracks(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path) -> 
 
 fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<()> {
     let (video, folder) = (make_video(lab.root, 1, 2)?, lab.root.join("small"));
-    let files: Vec<PathBuf> = (0..SMALL_VIDEOS).map(|nth| folder.join(format!("{nth}.mp4"))).collect();
+    let files: Vec<PathBuf> =
+        (0..SMALL_VIDEOS).map(|nth| folder.join(format!("{nth}.mp4"))).collect();
     fs::create_dir(&folder)?;
     let upload = |_| {
         for file in &files {
@@ -69,8 +81,9 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
         Ok(SMALL_VIDEOS as f64 / seconds(|| node.tools.vsctl(&args))?)
     };
     let job = || {
-        (0..SMALL_VIDEOS / SMALL_JOBS)
-            .try_for_each(|_| run("ffprobe", "", &video, "").and_then(|()| run("ffmpeg", "", &video, COPY)))
+        (0..SMALL_VIDEOS / SMALL_JOBS).try_for_each(|_| {
+            run("ffprobe", "", &video, "").and_then(|()| run("ffmpeg", "", &video, COPY))
+        })
     };
     let jobs = || {
         thread::scope(|scope| {
@@ -80,7 +93,8 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
                 .try_for_each(|job| job.join().unwrap_or(Err("panicked".into())))
         })
     };
-    let (ours, peer) = run_alternating(lab.effort.uploads, upload, |_| Ok(SMALL_VIDEOS as f64 / seconds(jobs)?))?;
+    let (ours, peer) =
+        run_alternating(lab.effort.uploads, upload, |_| Ok(SMALL_VIDEOS as f64 / seconds(jobs)?))?;
     lab.table.row(&Row {
         what: "videos of 250 kB, 4 at a time",
         unit: "/s",
@@ -91,7 +105,12 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
     Ok(())
 }
 
-fn long_film(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path, minutes: u32) -> BenchResult<()> {
+fn long_film(
+    lab: &mut BenchContext<'_>,
+    node: &BenchCluster,
+    film: &Path,
+    minutes: u32,
+) -> BenchResult<()> {
     run("ffmpeg", "-stream_loop -1", film, &format!("-y -t {} -c copy long.mp4", minutes * 60))?;
     let (long, mut written) = (lab.root.join("long.mp4"), Samples::default());
     let upload = |_| {
@@ -102,7 +121,9 @@ fn long_film(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path, minut
         written.push((node.written_bytes()? - before) / fs::metadata(&long)?.len() as f64);
         took
     };
-    let (ours, peer) = run_alternating(lab.effort.repairs, upload, |_| seconds(|| run("ffmpeg", "", &long, COPY)))?;
+    let (ours, peer) = run_alternating(lab.effort.repairs, upload, |_| {
+        seconds(|| run("ffmpeg", "", &long, COPY))
+    })?;
     let what = format!("{minutes} minutes at 2 Mbit/s: last byte to ready");
     lab.table.row(&Row {
         what: &what,
@@ -119,6 +140,12 @@ fn long_film(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path, minut
         target: Some(Target::OursAtMost(3.05)),
     });
     let resident = Samples::from_iter([node.resident_mb()?]);
-    lab.table.row(&Row { what: "  … resident afterwards", unit: "MB", ours: &resident, peer: None, target: None });
+    lab.table.row(&Row {
+        what: "  … resident afterwards",
+        unit: "MB",
+        ours: &resident,
+        peer: None,
+        target: None,
+    });
     Ok(())
 }

@@ -60,11 +60,30 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         grow(lab, &mut figures)?;
     }
     let Figures { moved_mb, planned_mb, ideal_mb, took_s, quiet_p99_ms, moving_p99_ms } = &figures;
-    let mut row = |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
-    row("a real fourth node, replicate(3)", "MB", moved_mb, Some(("a fourth", ideal_mb)), Some(TARGET));
-    row("  … compared with the plan", "MB", moved_mb, Some(("layout plan", planned_mb)), Some(PLANNED_TARGET));
+    let mut row =
+        |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
+    row(
+        "a real fourth node, replicate(3)",
+        "MB",
+        moved_mb,
+        Some(("a fourth", ideal_mb)),
+        Some(TARGET),
+    );
+    row(
+        "  … compared with the plan",
+        "MB",
+        moved_mb,
+        Some(("layout plan", planned_mb)),
+        Some(PLANNED_TARGET),
+    );
     row("  … from its start to the last byte", "s", took_s, None, None);
-    row("  … chunk GET p99", "ms", moving_p99_ms, Some(("before", quiet_p99_ms)), Some(QUIET_TARGET));
+    row(
+        "  … chunk GET p99",
+        "ms",
+        moving_p99_ms,
+        Some(("before", quiet_p99_ms)),
+        Some(QUIET_TARGET),
+    );
     reclaimed::measure(lab)
 }
 
@@ -79,7 +98,11 @@ fn computed_moves(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: S
         shift.add(&old, &new, &groups);
         let stored = node_bytes(&old, &groups).iter().sum::<f64>();
         ours.push(shift.total().bytes as f64 / 1e6);
-        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "some gigabytes")]
+        #[allow(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "some gigabytes"
+        )]
         ideal.push(minimal_moved_bytes(stored as u64, before, after) as f64 / 1e6);
     }
     let what = format!("{before} -> {after} nodes, {CHUNKS} chunks, {scheme}");
@@ -114,7 +137,9 @@ fn grow(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
     let (first, last) = moved?;
 
     figures.moved_mb.push(nodes.moved_bytes() / 1e6);
-    figures.planned_mb.push(planned["bytes"].as_f64().ok_or_else(|| format!("no bytes: {planned}"))? / 1e6);
+    figures
+        .planned_mb
+        .push(planned["bytes"].as_f64().ok_or_else(|| format!("no bytes: {planned}"))? / 1e6);
     figures.ideal_mb.push(stored / (NODES as f64 + 1.0) / 1e6);
     figures.took_s.push((last - joined).as_secs_f64());
     figures.quiet_p99_ms.push(p99_ms(&reads, began, joined));
@@ -123,7 +148,11 @@ fn grow(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
 }
 
 /// Returns when the first byte moved, and when the new node had its full share in a later epoch.
-fn await_moved(nodes: &BenchCluster, addr: &str, epoch: Option<u64>) -> BenchResult<(Instant, Instant)> {
+fn await_moved(
+    nodes: &BenchCluster,
+    addr: &str,
+    epoch: Option<u64>,
+) -> BenchResult<(Instant, Instant)> {
     // the node must be a member before it is queried
     nodes.tools.vsctl(&["node", "add", addr, "--no-wait"])?;
     let began = Instant::now();

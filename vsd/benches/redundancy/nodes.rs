@@ -54,7 +54,12 @@ impl BenchCluster {
     }
 
     /// The same, with these further arguments for each node.
-    pub(crate) fn start_with(lab: &BenchContext<'_>, name: &str, count: usize, args: &[&str]) -> BenchResult<Self> {
+    pub(crate) fn start_with(
+        lab: &BenchContext<'_>,
+        name: &str,
+        count: usize,
+        args: &[&str],
+    ) -> BenchResult<Self> {
         let root = lab.root.join(name);
         let dirs: Vec<_> = (1..=count).map(|nth| root.join(format!("n{nth}"))).collect();
         let mut first = Server::vsd(&dirs[0], &[&["--bootstrap"], args].concat())?;
@@ -68,10 +73,13 @@ impl BenchCluster {
             servers.push(server);
         }
         servers.iter_mut().try_for_each(Server::await_ready)?;
-        let endpoints = servers.iter().map(|server| server.addr.to_string()).collect::<Vec<_>>().join(",");
+        let endpoints =
+            servers.iter().map(|server| server.addr.to_string()).collect::<Vec<_>>().join(",");
         let nodes = Self { servers, dirs, tools: Tools::new(&root.join("home"), endpoints)? };
         let is_whole = |node: &&Value| node["weight"].as_f64() > Some(0.0) && node["voter"] == true;
-        wait_until("the cluster to form", || Ok(nodes.listed()?.iter().filter(is_whole).count() == count))?;
+        wait_until("the cluster to form", || {
+            Ok(nodes.listed()?.iter().filter(is_whole).count() == count)
+        })?;
         Ok(nodes)
     }
 
@@ -88,7 +96,9 @@ impl BenchCluster {
 
     /// Bytes that any leader has moved so far.
     pub(crate) fn moved_bytes(&self) -> f64 {
-        let moved = |(server, _): (&Server, &PathBuf)| metric(server.addr, "vsd_moved_bytes_total{kind=\"move\"}");
+        let moved = |(server, _): (&Server, &PathBuf)| {
+            metric(server.addr, "vsd_moved_bytes_total{kind=\"move\"}")
+        };
         // the metric is absent until a node has moved something
         self.running().map(moved).filter_map(Result::ok).sum()
     }
@@ -113,7 +123,11 @@ impl BenchCluster {
             let addr = server.addr.to_string();
             listed.iter().any(|node| node["leader"] == true && node["addr"] == addr.as_str())
         };
-        let at = self.servers.iter().rposition(|server| leads(server) == is_leader).ok_or("there is no such node")?;
+        let at = self
+            .servers
+            .iter()
+            .rposition(|server| leads(server) == is_leader)
+            .ok_or("there is no such node")?;
         self.servers[at].signal(Signal::SIGKILL)?;
         self.servers[at].await_end().map(|()| at)
     }
@@ -149,7 +163,11 @@ impl BenchCluster {
             }
         }
         let disk_bytes = (blocks * STAT_BLOCK_BYTES) as f64;
-        Ok(StoredBytes { bytes: self.chunk_bytes()?.iter().sum(), file_bytes: file_bytes as f64, disk_bytes })
+        Ok(StoredBytes {
+            bytes: self.chunk_bytes()?.iter().sum(),
+            file_bytes: file_bytes as f64,
+            disk_bytes,
+        })
     }
 
     /// Bytes that all running nodes wrote to disk.
@@ -182,13 +200,18 @@ impl Drop for BenchCluster {
 }
 
 /// Polls until the condition holds.
-pub(crate) fn wait_until(what: &str, mut condition: impl FnMut() -> BenchResult<bool>) -> BenchResult<()> {
+pub(crate) fn wait_until(
+    what: &str,
+    mut condition: impl FnMut() -> BenchResult<bool>,
+) -> BenchResult<()> {
     let began = Instant::now();
     loop {
         match condition() {
             Ok(true) => return Ok(()),
             Err(error) if began.elapsed() > TIME_LIMIT => return Err(error),
-            Ok(false) if began.elapsed() > TIME_LIMIT => return Err(format!("timed out waiting for {what}").into()),
+            Ok(false) if began.elapsed() > TIME_LIMIT => {
+                return Err(format!("timed out waiting for {what}").into());
+            }
             Ok(false) | Err(_) => thread::sleep(POLL_INTERVAL),
         }
     }

@@ -48,8 +48,13 @@ struct ChunkSet {
 
 impl Reader {
     /// Begins to read the chunks of these videos.
-    pub(crate) fn start(runtime: &Runtime, addrs: Vec<String>, videos: &[String]) -> BenchResult<Self> {
-        let chunk_set = Arc::new(runtime.block_on(ChunkSet::of(&FailoverClient::new(addrs), videos))?);
+    pub(crate) fn start(
+        runtime: &Runtime,
+        addrs: Vec<String>,
+        videos: &[String],
+    ) -> BenchResult<Self> {
+        let chunk_set =
+            Arc::new(runtime.block_on(ChunkSet::of(&FailoverClient::new(addrs), videos))?);
         let stop = CancellationToken::new();
         Ok(Self { stop: stop.clone(), reading: runtime.spawn(read(chunk_set, stop)) })
     }

@@ -57,12 +57,20 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             let is_coded = nodes.tools.vsctl(&["show", &id])?["scheme"] == CODED;
             Ok(Some(nodes.tools.video(&id)?.physical_bytes).filter(|_| is_coded))
         };
-        measure_reclaim(&nodes, &mut demoted, copied.physical_bytes, || set(MIN_AGE, COLD), coded_bytes)?;
+        measure_reclaim(
+            &nodes,
+            &mut demoted,
+            copied.physical_bytes,
+            || set(MIN_AGE, COLD),
+            coded_bytes,
+        )?;
         let coded = nodes.tools.video(&id)?.physical_bytes;
         let purge = || nodes.tools.vsctl(&["video", "purge", &id, "--yes"]).map(drop);
         measure_reclaim(&nodes, &mut purged, coded, purge, || Ok(Some(0.0)))?;
     }
-    for (what, figures) in [("reclaimed by erasure coding", &demoted), ("reclaimed by a purge", &purged)] {
+    for (what, figures) in
+        [("reclaimed by erasure coding", &demoted), ("reclaimed by a purge", &purged)]
+    {
         let Figures { freed_mb, chunks_mb, took_s } = figures;
         let peer = Some(("its chunks", chunks_mb));
         lab.table.row(&Row { what, unit: "MB", ours: freed_mb, peer, target: Some(TARGET) });

@@ -59,8 +59,17 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     for _ in 0..lab.effort.repairs {
         round(lab, &mut figures)?;
     }
-    let Figures { rate_mb_s, configured_mb_s, whole_s, calm_p99_ms, dead_p99_ms, repair_p99_ms, stalls } = &figures;
-    let mut row = |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
+    let Figures {
+        rate_mb_s,
+        configured_mb_s,
+        whole_s,
+        calm_p99_ms,
+        dead_p99_ms,
+        repair_p99_ms,
+        stalls,
+    } = &figures;
+    let mut row =
+        |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
     let configured = Some(("repair.rate", configured_mb_s));
     row("repair of 1 of 5 nodes", "MB/s", rate_mb_s, configured, Some(Target::AtLeast(0.7)));
     row("  … kill -9 to the last byte", "s", whole_s, None, None);
@@ -107,7 +116,8 @@ fn round(lab: &BenchContext<'_>, figures: &mut Figures) -> BenchResult<()> {
     figures.dead_p99_ms.push(p99_ms(&reads, killed, first));
     figures.repair_p99_ms.push(p99_ms(&reads, first, last));
     let report: Value = serde_json::from_slice(&fs::read(report)?)?;
-    let stalls = report["rebuffer_count"].as_f64().ok_or_else(|| format!("no count of stalls: {report}"))?;
+    let stalls =
+        report["rebuffer_count"].as_f64().ok_or_else(|| format!("no count of stalls: {report}"))?;
     figures.stalls.push(stalls);
     Ok(())
 }

@@ -44,7 +44,8 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let id = nodes.tools.upload(&video, sample.redundancy)?;
         let (video, held) = nodes.wait_until_stored(&id)?;
         let per_video_byte = |bytes: f64| Samples::from_iter([bytes / video.logical_bytes]);
-        let what = format!("{}, {} Mbit/s, {} chunks", sample.redundancy, sample.mbit_s, video.chunks);
+        let what =
+            format!("{}, {} Mbit/s, {} chunks", sample.redundancy, sample.mbit_s, video.chunks);
         lab.table.row(&Row {
             what: &what,
             unit: "x the video",
@@ -60,6 +61,12 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     print_line(&format!("  superblock overhead: {around:.2} %"));
     let spread = Samples::from_iter([deviation_percent(&nodes.chunk_bytes()?)]);
     let what = format!("{chunks} real chunks on {NODES} nodes, both schemes");
-    lab.table.row(&Row { what: &what, unit: "% deviation of mean", ours: &spread, peer: None, target: None });
+    lab.table.row(&Row {
+        what: &what,
+        unit: "% deviation of mean",
+        ours: &spread,
+        peer: None,
+        target: None,
+    });
     Ok(())
 }

@@ -51,7 +51,8 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let what = format!("upload of {mb:.0} MB, 3 copies: bytes held");
     let peer = Some(("3 plain writers, sync every 16 MiB", &peer));
     lab.table.row(&Row { what: &what, unit: "MB/s", ours: &ours, peer, target: Some(TARGET) });
-    let mut alone = |what, unit, ours| lab.table.row(&Row { what, unit, ours, peer: None, target: None });
+    let mut alone =
+        |what, unit, ours| lab.table.row(&Row { what, unit, ours, peer: None, target: None });
     alone("  … bytes of the video", "MB/s", &figures.video_mb_s);
     alone("  … disk writes per video byte", "bytes", &figures.written_per_video_byte);
     alone("  … disk writes per stored byte", "bytes", &figures.written_per_stored_byte);
@@ -89,7 +90,9 @@ fn plain(root: &Path, bytes: f64) -> BenchResult<f64> {
             scope.spawn(move || write_baseline(&path, pieces, SYNC_BYTES))
         };
         let writers: Vec<_> = paths.iter().map(write).collect();
-        writers.into_iter().try_for_each(|writer| writer.join().unwrap_or(Err("panicked".into())).map(drop))
+        writers
+            .into_iter()
+            .try_for_each(|writer| writer.join().unwrap_or(Err("panicked".into())).map(drop))
     })?;
     Ok(mb_per_s(NODES * pieces.len() * CHUNK_BYTES, began.elapsed()))
 }

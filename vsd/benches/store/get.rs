@@ -35,23 +35,29 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     }
     let places: Vec<Location> = keys.iter().filter_map(|key| chunks.locate(key)).collect();
     let numbers = places.iter().map(|place| place.superblock);
-    let files =
-        numbers.map(|number| File::open(dir.join(format!("{number:08}.vsb")))).collect::<Result<Vec<_>, _>>()?;
+    let files = numbers
+        .map(|number| File::open(dir.join(format!("{number:08}.vsb"))))
+        .collect::<Result<Vec<_>, _>>()?;
     let total = PASSES * keys.len() * CHUNK_BYTES;
     let mut buffer = Arc::<BufferPool>::default().take(CHUNK_BYTES);
     let (ours, peer) = run_alternating(
         effort.rounds,
         |_| {
-            let (read, took) = timed(|| (0..PASSES).flat_map(|_| &keys).try_for_each(|key| chunks.get(key).map(drop)));
+            let (read, took) = timed(|| {
+                (0..PASSES).flat_map(|_| &keys).try_for_each(|key| chunks.get(key).map(drop))
+            });
             read?;
             Ok(mb_per_s(total, took))
         },
         |_| {
             let (read, took) = timed(|| {
-                (0..PASSES).flat_map(|_| files.iter().zip(&places)).try_fold(0, |sum, (file, place)| {
-                    file.read_exact_at(buffer.as_mut(), place.offset + HEADER_BYTES)?;
-                    std::io::Result::Ok(sum ^ crc32c::crc32c(buffer.as_ref()))
-                })
+                (0..PASSES).flat_map(|_| files.iter().zip(&places)).try_fold(
+                    0,
+                    |sum, (file, place)| {
+                        file.read_exact_at(buffer.as_mut(), place.offset + HEADER_BYTES)?;
+                        std::io::Result::Ok(sum ^ crc32c::crc32c(buffer.as_ref()))
+                    },
+                )
             });
             std::hint::black_box(read?);
             Ok(mb_per_s(total, took))

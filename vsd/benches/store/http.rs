@@ -52,7 +52,13 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         }
     };
     for in_flight in IN_FLIGHT {
-        compare(table, effort, in_flight, (&vsd, &paths), nginx.as_ref().map(|nginx| (nginx, &names[..])))?;
+        compare(
+            table,
+            effort,
+            in_flight,
+            (&vsd, &paths),
+            nginx.as_ref().map(|nginx| (nginx, &names[..])),
+        )?;
     }
     Ok(())
 }
@@ -69,7 +75,8 @@ fn compare(
     let what = format!("GET 2 MiB over HTTP/1.1, {in_flight} in flight");
     let cores = format!("  … processor time of the server, {in_flight}");
     let (row, cost) = if let Some((nginx, names)) = nginx {
-        let peer = |_| load(nginx.addr, nginx.pid(), names, in_flight, effort.seconds, &mut peer_cores);
+        let peer =
+            |_| load(nginx.addr, nginx.pid(), names, in_flight, effort.seconds, &mut peer_cores);
         let (ours, peer) = run_alternating(effort.rounds, ours, peer)?;
         ((ours, Some(peer)), Some(("nginx", &peer_cores)))
     } else {
@@ -81,7 +88,8 @@ fn compare(
         unit: "MB/s",
         ours: &row.0,
         peer: row.1.as_ref().map(|peer| ("nginx, sendfile", peer)),
-        target: Some(Target::AtLeast(1.3)).filter(|_| in_flight == IN_FLIGHT_MAIN && row.1.is_some()),
+        target: Some(Target::AtLeast(1.3))
+            .filter(|_| in_flight == IN_FLIGHT_MAIN && row.1.is_some()),
     });
     table.row(&Row {
         what: &cores,
@@ -96,11 +104,16 @@ fn compare(
 fn put(addr: SocketAddr, path: &str, body: &[u8]) -> BenchResult<()> {
     let mut stream = TcpStream::connect(addr)?;
     let length = body.len();
-    let head =
-        format!("PUT {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n");
+    let head = format!(
+        "PUT {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n"
+    );
     stream.write_all(head.as_bytes())?;
     stream.write_all(body)?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
-    if answer.starts_with("HTTP/1.1 201") { Ok(()) } else { Err(format!("{path}: {answer}").into()) }
+    if answer.starts_with("HTTP/1.1 201") {
+        Ok(())
+    } else {
+        Err(format!("{path}: {answer}").into())
+    }
 }

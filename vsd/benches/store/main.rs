@@ -57,7 +57,8 @@ fn main() -> ExitCode {
     let args = common::args();
     let done = match &args[..] {
         [child, dir] if child == open::CHILD => open::child(Path::new(dir)),
-        _ => Options::parse(&args, &PARTS.map(|(name, _)| name)).and_then(|options| measure(&options)),
+        _ => Options::parse(&args, &PARTS.map(|(name, _)| name))
+            .and_then(|options| measure(&options)),
     };
     common::exit(done)
 }

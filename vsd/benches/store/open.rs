@@ -49,7 +49,10 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         }
     }
     std::fs::remove_dir_all(&dir)?;
-    print_line(&format!("{} superblocks of 2 MiB chunks, all records holes; opened by a fresh process", number - 1));
+    print_line(&format!(
+        "{} superblocks of 2 MiB chunks, all records holes; opened by a fresh process",
+        number - 1
+    ));
     let what = format!("open, {timed_at} chunks");
     let target = Some(Target::AtMost(OPEN_S_MAX));
     table.row(&Row { what: &what, unit: "s", ours: &seconds, peer: None, target });
@@ -62,7 +65,13 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         peer: None,
         target: Some(Target::AtMost(CHUNK_RESIDENT_BYTES_MAX)),
     });
-    table.row(&Row { what: "  … at each size", unit: "bytes", ours: &resident, peer: None, target: None });
+    table.row(&Row {
+        what: "  … at each size",
+        unit: "bytes",
+        ours: &resident,
+        peer: None,
+        target: None,
+    });
     Ok(())
 }
 
@@ -95,7 +104,11 @@ fn figure(report: &Value, name: &str) -> BenchResult<f64> {
 fn open_in_child(dir: &Path) -> BenchResult<Value> {
     let output = Command::new(std::env::current_exe()?).arg(CHILD).arg(dir).output()?;
     Ok(serde_json::from_slice(&output.stdout).map_err(|error| {
-        format!("{error}: {}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
+        format!(
+            "{error}: {}{}",
+            String::from_utf8_lossy(&output.stdout),
+            String::from_utf8_lossy(&output.stderr)
+        )
     })?)
 }
 
@@ -116,7 +129,8 @@ pub(crate) fn child(dir: &Path) -> BenchResult<()> {
 
 fn resident_bytes() -> BenchResult<i64> {
     let statm = std::fs::read_to_string("/proc/self/statm")?;
-    let pages: i64 = statm.split(' ').nth(1).ok_or("no resident size in /proc/self/statm")?.parse()?;
+    let pages: i64 =
+        statm.split(' ').nth(1).ok_or("no resident size in /proc/self/statm")?.parse()?;
     let page_bytes = sysconf(SysconfVar::PAGE_SIZE)?.ok_or("no page size")?;
     Ok(pages * page_bytes)
 }

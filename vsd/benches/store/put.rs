@@ -44,20 +44,30 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     let runtime = Runtime::new()?;
     for (in_flight, chunks) in [(1, effort.chunks / 2), (16, effort.chunks), (64, effort.chunks)] {
         for hashed in [false, true] {
-            let what = format!("PUT 2 MiB, {in_flight} in flight{}", if hashed { ", hashed" } else { "" });
+            let what =
+                format!("PUT 2 MiB, {in_flight} in flight{}", if hashed { ", hashed" } else { "" });
             let load = Load { chunk_bytes: CHUNK_BYTES, chunks, in_flight, hashed };
             compare(table, &runtime, root, effort, (&what, Target::AtLeast(0.9)), load, None)?;
         }
     }
-    let (bytes, threads) = (random_bytes(0, CHUNK_BYTES), std::thread::available_parallelism()?.get());
+    let (bytes, threads) =
+        (random_bytes(0, CHUNK_BYTES), std::thread::available_parallelism()?.get());
     let hash = || {
         (0..effort.chunks).for_each(|_| {
             black_box(Hash::of(black_box(&bytes)));
         })
     };
     let round = || std::thread::scope(|scope| (0..threads).for_each(|_| drop(scope.spawn(hash))));
-    let ours = (0..effort.rounds).map(|_| mb_per_s(threads * effort.chunks * CHUNK_BYTES, timed(round).1)).collect();
-    table.row(&Row { what: "SHA-256 alone, on all cores", unit: "MB/s", ours: &ours, peer: None, target: None });
+    let ours = (0..effort.rounds)
+        .map(|_| mb_per_s(threads * effort.chunks * CHUNK_BYTES, timed(round).1))
+        .collect();
+    table.row(&Row {
+        what: "SHA-256 alone, on all cores",
+        unit: "MB/s",
+        ours: &ours,
+        peer: None,
+        target: None,
+    });
     let chunks = effort.chunks * CHUNK_BYTES / SMALL_BYTES / 2;
     let load = Load { chunk_bytes: SMALL_BYTES, chunks, in_flight: 64, hashed: false };
     let what = ("PUT 64 KiB, 64 in flight", Target::AtLeast(0.7));
@@ -102,8 +112,15 @@ fn compare(
     )?;
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
-    let name = format!("plain writer, sync every {:.1} MiB", sync_interval.get() as f64 / 1_048_576.0);
-    table.row(&Row { what, unit: "MB/s", ours: &ours, peer: Some((&name, &peer)), target: Some(target) });
+    let name =
+        format!("plain writer, sync every {:.1} MiB", sync_interval.get() as f64 / 1_048_576.0);
+    table.row(&Row {
+        what,
+        unit: "MB/s",
+        ours: &ours,
+        peer: Some((&name, &peer)),
+        target: Some(target),
+    });
     Ok(())
 }
 

@@ -32,7 +32,10 @@ fn parse_args() -> Option<ModelArgs> {
     while let Some(argument) = arguments.next() {
         match argument.as_str() {
             "--" => {}
-            "--minutes" => asked.minutes = Some(arguments.next()?.parse().ok().filter(|minutes| *minutes > 0.0)?),
+            "--minutes" => {
+                asked.minutes =
+                    Some(arguments.next()?.parse().ok().filter(|minutes| *minutes > 0.0)?)
+            }
             "--seed" => asked.seed = Some(arguments.next()?.parse().ok()?),
             _ => return None,
         }
@@ -56,7 +59,11 @@ fn run_until(first: u64, until: Instant) -> (u64, Coverage, Option<(u64, Box<Mod
                 Ok(more) => seen.add(&more),
                 Err(failure) => {
                     stop.store(true, Relaxed);
-                    found.lock().unwrap_or_else(PoisonError::into_inner).1.get_or_insert((seed, failure));
+                    found
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner)
+                        .1
+                        .get_or_insert((seed, failure));
                 }
             }
             if stop.load(Relaxed) || Instant::now() >= until {
@@ -69,7 +76,11 @@ fn run_until(first: u64, until: Instant) -> (u64, Coverage, Option<(u64, Box<Mod
         }
         found.lock().unwrap_or_else(PoisonError::into_inner).0.add(&seen);
     };
-    let cores = if Instant::now() >= until { 1 } else { thread::available_parallelism().map_or(1, usize::from) };
+    let cores = if Instant::now() >= until {
+        1
+    } else {
+        thread::available_parallelism().map_or(1, usize::from)
+    };
     thread::scope(|scope| {
         for core in 0..cores {
             let work = &work;
@@ -99,7 +110,10 @@ fn main() -> ExitCode {
     let (cases, seen, failed) = run_until(first, began + time);
     let seconds = began.elapsed().as_secs_f64();
     if let Some((seed, failure)) = failed {
-        say(&format!("{}\n{}\nrepeat it with: cargo model -- --seed {seed}", failure.why, failure.steps));
+        say(&format!(
+            "{}\n{}\nrepeat it with: cargo model -- --seed {seed}",
+            failure.why, failure.steps
+        ));
         return ExitCode::FAILURE;
     }
     for (what, count) in &seen.0 {

@@ -59,7 +59,8 @@ impl Trigrams {
         let mut filter = Self::default();
         for run in texts.into_iter().flat_map(|text| text.as_bytes().windows(3)) {
             // Fibonacci hashing to 8 bits
-            let bit = u32::from_le_bytes([run[0], run[1], run[2], 0]).wrapping_mul(0x9e37_79b1) >> 24;
+            let bit =
+                u32::from_le_bytes([run[0], run[1], run[2], 0]).wrapping_mul(0x9e37_79b1) >> 24;
             filter.0[bit as usize / 64] |= 1 << (bit % 64);
         }
         filter
@@ -98,7 +99,10 @@ pub struct AssetUsage {
     pub views: u64,
 }
 
-#[allow(clippy::missing_errors_doc, reason = "it fails when the tables cannot be read, and only then")]
+#[allow(
+    clippy::missing_errors_doc,
+    reason = "it fails when the tables cannot be read, and only then"
+)]
 impl Catalog {
     /// Whether a change of this key of the state concerns it.
     #[must_use]
@@ -125,7 +129,12 @@ impl Catalog {
     }
 
     /// Reads the record under a key again.
-    pub fn update(&mut self, key: &[u8], view: &View<'_>, layouts: &LayoutCache) -> Result<(), TableError> {
+    pub fn update(
+        &mut self,
+        key: &[u8],
+        view: &View<'_>,
+        layouts: &LayoutCache,
+    ) -> Result<(), TableError> {
         match key {
             [Videos::TAG, ..] => {
                 let id = id_of::<Videos>(key)?;
@@ -152,10 +161,12 @@ impl Catalog {
     ) -> impl Iterator<Item = (VideoId, &VideoSummary)> {
         let words: Vec<_> = words.iter().map(|word| fold(word)).collect();
         let start = after.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key()));
-        let videos = self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
+        let videos =
+            self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
         let wanted = Trigrams::of(&words);
         videos.filter(move |(_, video)| {
-            video.trigrams.may_contain(&wanted) && words.iter().all(|word| video.text.contains(word))
+            video.trigrams.may_contain(&wanted)
+                && words.iter().all(|word| video.text.contains(word))
         })
     }
 
@@ -205,7 +216,13 @@ impl Catalog {
         text.extend(record.tags.iter().flat_map(|(key, value)| ["\n", key, "=", value]));
         self.ages.insert(id, record.position().key());
         let text = fold(&text);
-        let summary = VideoSummary { asset, trashed_at, views, trigrams: Trigrams::of([&text]), text: text.into() };
+        let summary = VideoSummary {
+            asset,
+            trashed_at,
+            views,
+            trigrams: Trigrams::of([&text]),
+            text: text.into(),
+        };
         self.videos.insert(record.position().key(), summary);
     }
 

@@ -46,7 +46,8 @@ impl TokenBucket {
     pub(crate) fn set_rate(&mut self, now: Duration, bytes_per_s: u64) {
         let bytes_per_s = bytes_per_s.max(1);
         if let Some(owed_ns) = self.paid_at_ns.checked_sub(now.as_nanos()) {
-            self.paid_at_ns = now.as_nanos() + owed_ns * u128::from(self.bytes_per_s) / u128::from(bytes_per_s);
+            self.paid_at_ns =
+                now.as_nanos() + owed_ns * u128::from(self.bytes_per_s) / u128::from(bytes_per_s);
         }
         self.bytes_per_s = bytes_per_s;
     }

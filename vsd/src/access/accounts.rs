@@ -55,19 +55,28 @@ pub(super) async fn change_account(
 ) -> Result<v1::Account, Failure> {
     let v1::AccountRequest { name, role, password, quota_bytes, dry_run } = request;
     if password.is_some() && !this_request().is_encrypted {
-        return Err(Failure::new(ErrorCode::Conflict, "passwords need TLS").hint("vsctl cluster secure"));
+        return Err(
+            Failure::new(ErrorCode::Conflict, "passwords need TLS").hint("vsctl cluster secure")
+        );
     }
     let details = [
         role.clone(),
         password.as_ref().map(|_| "password".to_owned()),
         quota_bytes.map(|bytes| format!("quota {bytes}")),
     ];
-    let subject = details.into_iter().flatten().fold(name.clone(), |text, detail| format!("{text}, {detail}"));
+    let subject = details
+        .into_iter()
+        .flatten()
+        .fold(name.clone(), |text, detail| format!("{text}, {detail}"));
     let password_hash = match password {
         Some(password) => Some(hash_password(password).await?),
         None => None,
     };
-    let changes = AccountChanges { role: role.map(|role| role.parse()).transpose()?, password_hash, quota_bytes };
+    let changes = AccountChanges {
+        role: role.map(|role| role.parse()).transpose()?,
+        password_hash,
+        quota_bytes,
+    };
     let mut state = meta.read().await?;
     if let Some(previous) = previous_response(&state.view(), origin)? {
         previous.into_result()?;
@@ -96,11 +105,18 @@ pub(super) async fn set_viewers(
 ) -> Result<v1::SetViewersResponse, Failure> {
     let state = meta.read().await?;
     let video = find_own_video(&state.view(), &request.video)?;
-    let viewers =
-        request.viewers.iter().map(|name| Ok(find_account(&state.view(), name)?.id)).collect::<Result<_, Failure>>()?;
-    let audience =
-        if request.private { format!("private {}", request.viewers.join(",")) } else { "everyone".to_owned() };
-    let command = AccessCommand::ViewersSet { video: video.id, viewers: request.private.then_some(viewers) };
+    let viewers = request
+        .viewers
+        .iter()
+        .map(|name| Ok(find_account(&state.view(), name)?.id))
+        .collect::<Result<_, Failure>>()?;
+    let audience = if request.private {
+        format!("private {}", request.viewers.join(","))
+    } else {
+        "everyone".to_owned()
+    };
+    let command =
+        AccessCommand::ViewersSet { video: video.id, viewers: request.private.then_some(viewers) };
     change(meta, origin, command, format!("{} {audience}", video.id), request.dry_run).await?;
     Ok(v1::SetViewersResponse { title: video.title })
 }

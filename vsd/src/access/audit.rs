@@ -9,9 +9,13 @@ use vsd_core::meta::{
 
 use crate::rpc::{check_limit, internal_error, page_start};
 
-pub(super) fn list(view: &View<'_>, request: &v1::ListAuditRequest) -> Result<v1::ListAuditResponse, Failure> {
+pub(super) fn list(
+    view: &View<'_>,
+    request: &v1::ListAuditRequest,
+) -> Result<v1::ListAuditResponse, Failure> {
     let (limit, mut answer) = (check_limit(request.limit)?, v1::ListAuditResponse::default());
-    let (time, id) = request.page_token.split_once('.').unwrap_or((&request.page_token, &request.page_token));
+    let (time, id) =
+        request.page_token.split_once('.').unwrap_or((&request.page_token, &request.page_token));
     let mut after = page_start(time)?.zip(page_start(id)?);
     loop {
         let mut page = view.audit(after).map_err(internal_error)?;
@@ -26,7 +30,10 @@ pub(super) fn list(view: &View<'_>, request: &v1::ListAuditRequest) -> Result<v1
                 continue;
             }
             if let Some((wall_ms, id)) = before.filter(|_| answer.items.len() == limit) {
-                return Ok(v1::ListAuditResponse { next_page_token: format!("{wall_ms}.{id}"), ..answer });
+                return Ok(v1::ListAuditResponse {
+                    next_page_token: format!("{wall_ms}.{id}"),
+                    ..answer
+                });
             }
             answer.items.push(v1::AuditEntry {
                 at_ms: wall_ms,

@@ -59,7 +59,13 @@ impl Passwords {
             RateLimit::new(failures_per_min, minute),
             RateLimit::new(failures_per_min.saturating_mul(ACCOUNT_FACTOR), minute),
         );
-        Self { began: Instant::now(), failures: failures.into(), right: 0.into(), wrong: 0.into(), limited: 0.into() }
+        Self {
+            began: Instant::now(),
+            failures: failures.into(),
+            right: 0.into(),
+            wrong: 0.into(),
+            limited: 0.into(),
+        }
     }
 
     /// Opens a session for the secret with this hash.
@@ -73,10 +79,18 @@ impl Passwords {
     ) -> Result<(), Failure> {
         let account = self.verify(meta, name, password).await?;
         let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
-        let session = TokenRecord { expires_ms, ..TokenRecord::new(hash, Grant::Session, Some(account.id), label) };
-        let state = meta.change(CommandOrigin::Node, AccessCommand::TokenAdd(session), false).await?;
+        let session = TokenRecord {
+            expires_ms,
+            ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)
+        };
+        let state =
+            meta.change(CommandOrigin::Node, AccessCommand::TokenAdd(session), false).await?;
         // a new password ends only the sessions that were there
-        if state.view().account(account.id).map_err(internal_error)?.and_then(|now| now.password_hash)
+        if state
+            .view()
+            .account(account.id)
+            .map_err(internal_error)?
+            .and_then(|now| now.password_hash)
             != account.password_hash
         {
             meta.change(CommandOrigin::Node, AccessCommand::TokenRevoke { hash }, false).await?;
@@ -86,20 +100,30 @@ impl Passwords {
     }
 
     /// Takes as long, and says the same, whether or not the account exists.
-    pub(super) async fn verify(&self, meta: &Meta, name: &str, password: String) -> Result<AccountRecord, Failure> {
+    pub(super) async fn verify(
+        &self,
+        meta: &Meta,
+        name: &str,
+        password: String,
+    ) -> Result<AccountRecord, Failure> {
         let name = name.trim().to_ascii_lowercase();
         let account = meta.read().await?.view().account_named(&name).map_err(internal_error)?;
         // an unknown name may be a password in the wrong field
         audit(if account.is_some() { &name } else { "an unknown name" });
-        let (from, name, now) =
-            (this_request().from.map(address_group), Hash::of(name.as_bytes()), self.began.elapsed());
+        let (from, name, now) = (
+            this_request().from.map(address_group),
+            Hash::of(name.as_bytes()),
+            self.began.elapsed(),
+        );
         let taken = lock(&self.failures).0.try_take(&from, now);
         taken.and_then(|()| lock(&self.failures).1.try_take(&name, now)).map_err(|wait| {
             self.limited.fetch_add(1, Relaxed);
             Failure::new(ErrorCode::Limited, "too many wrong passwords")
                 .hint(format!("try again in {} s", wait.as_secs() + 1))
         })?;
-        let stored = account.as_ref().and_then(|account| PasswordHash::new(account.password_hash.as_ref()?).ok());
+        let stored = account
+            .as_ref()
+            .and_then(|account| PasswordHash::new(account.password_hash.as_ref()?).ok());
         let is_right = hashing(move || match stored {
             Some(stored) => Argon2::default().verify_password(password.as_bytes(), &stored).is_ok(),
             None => {
@@ -135,7 +159,10 @@ fn wrong_password() -> Failure {
 pub(super) async fn hash_password(password: String) -> Result<String, Failure> {
     if !PASSWORD_CHARS.contains(&password.chars().count()) {
         let (least, most) = PASSWORD_CHARS.into_inner();
-        return Err(Failure::new(ErrorCode::Invalid, format!("a password has {least} to {most} characters")));
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("a password has {least} to {most} characters"),
+        ));
     }
     hashing(move || salted_hash(&password))
         .await
@@ -144,8 +171,9 @@ pub(super) async fn hash_password(password: String) -> Result<String, Failure> {
 }
 
 fn salted_hash(password: &str) -> Option<String> {
-    let hash: PasswordHash =
-        Argon2::default().hash_password_with_salt(password.as_bytes(), &rand::random::<[u8; 16]>()).ok()?;
+    let hash: PasswordHash = Argon2::default()
+        .hash_password_with_salt(password.as_bytes(), &rand::random::<[u8; 16]>())
+        .ok()?;
     Some(hash.to_string())
 }
 

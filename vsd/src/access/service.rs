@@ -44,7 +44,11 @@ impl AccessService {
     fn identity(&self, token: Option<Hash>) -> Result<v1::Identity, Failure> {
         let state = self.meta.local();
         let token = token.or(this_request().caller.holder().map(|holder| holder.token.hash));
-        let token = token.map(|hash| state.view().token(hash)).transpose().map_err(internal_error)?.flatten();
+        let token = token
+            .map(|hash| state.view().token(hash))
+            .transpose()
+            .map_err(internal_error)?
+            .flatten();
         let mut identity = v1::Identity {
             cluster_id: self.meta.inner.peers.me().cluster.to_string(),
             tls: "off".to_owned(),
@@ -55,14 +59,24 @@ impl AccessService {
         if let Some(security) = state.view().security().map_err(internal_error)? {
             identity.authority = security.authority.0.to_vec();
             identity.tls = format!("{:?}", security.stage).to_lowercase();
-            identity.waiting_for =
-                state.view().nodes_behind(&security).map_err(internal_error)?.iter().map(|node| node.0).collect();
+            identity.waiting_for = state
+                .view()
+                .nodes_behind(&security)
+                .map_err(internal_error)?
+                .iter()
+                .map(|node| node.0)
+                .collect();
         }
         Ok(identity)
     }
 
-    async fn account(&self, action: AccountAction, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
-        answer(change_account(&self.meta, command_origin(&request)?, action, request.into_inner())).await
+    async fn account(
+        &self,
+        action: AccountAction,
+        request: Request<v1::AccountRequest>,
+    ) -> Reply<v1::Account> {
+        answer(change_account(&self.meta, command_origin(&request)?, action, request.into_inner()))
+            .await
     }
 }
 
@@ -71,9 +85,19 @@ impl Access for AccessService {
     async fn secure(&self, request: Request<v1::SecureRequest>) -> Reply<v1::Identity> {
         let v1::SecureRequest { secret_sha256, prepare } = request.into_inner();
         answer(async {
-            let token = this_request().caller.holder().is_none().then(|| secret_hash(&secret_sha256)).transpose()?;
+            let token = this_request()
+                .caller
+                .holder()
+                .is_none()
+                .then(|| secret_hash(&secret_sha256))
+                .transpose()?;
             audit(token.map_or("TLS".to_owned(), |hash| format!("admin token {}", hash.short())));
-            switch::secure(&self.meta, token, if prepare { TlsStage::Dialing } else { TlsStage::Required }).await?;
+            switch::secure(
+                &self.meta,
+                token,
+                if prepare { TlsStage::Dialing } else { TlsStage::Required },
+            )
+            .await?;
             self.identity(token)
         })
         .await
@@ -93,7 +117,10 @@ impl Access for AccessService {
         .await
     }
 
-    async fn list_accounts(&self, _: Request<v1::ListAccountsRequest>) -> Reply<v1::ListAccountsResponse> {
+    async fn list_accounts(
+        &self,
+        _: Request<v1::ListAccountsRequest>,
+    ) -> Reply<v1::ListAccountsResponse> {
         answer(async {
             let mut all = self.meta.read().await?.view().accounts().map_err(internal_error)?;
             all.sort_by(|a, b| a.name.cmp(&b.name));
@@ -114,13 +141,18 @@ impl Access for AccessService {
         self.account(AccountAction::Remove, request).await
     }
 
-    async fn change_password(&self, request: Request<v1::ChangePasswordRequest>) -> Reply<v1::Account> {
+    async fn change_password(
+        &self,
+        request: Request<v1::ChangePasswordRequest>,
+    ) -> Reply<v1::Account> {
         let v1::ChangePasswordRequest { current, password } = request.into_inner();
         answer(async {
             let name = this_request().caller.holder().map(|holder| holder.account.name.clone());
-            let name = name.ok_or_else(|| Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"))?;
+            let name = name
+                .ok_or_else(|| Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"))?;
             self.passwords.verify(&self.meta, &name, current).await?;
-            let request = v1::AccountRequest { name, password: Some(password), ..Default::default() };
+            let request =
+                v1::AccountRequest { name, password: Some(password), ..Default::default() };
             change_account(&self.meta, CommandOrigin::Anonymous, AccountAction::Set, request).await
         })
         .await
@@ -130,11 +162,15 @@ impl Access for AccessService {
         answer(tokens::create(&self.meta, request.into_inner())).await
     }
 
-    async fn list_tokens(&self, _: Request<v1::ListTokensRequest>) -> Reply<v1::ListTokensResponse> {
+    async fn list_tokens(
+        &self,
+        _: Request<v1::ListTokensRequest>,
+    ) -> Reply<v1::ListTokensResponse> {
         answer(async {
             let state = self.meta.read().await?;
-            let items =
-                tokens::manageable(&state.view())?.into_iter().map(|token| tokens::to_wire(&state.view(), &token));
+            let items = tokens::manageable(&state.view())?
+                .into_iter()
+                .map(|token| tokens::to_wire(&state.view(), &token));
             Ok(v1::ListTokensResponse { items: items.collect::<Result<_, _>>()? })
         })
         .await
@@ -144,11 +180,18 @@ impl Access for AccessService {
         answer(tokens::revoke(&self.meta, &request.get_ref().id, request.get_ref().dry_run)).await
     }
 
-    async fn set_viewers(&self, request: Request<v1::SetViewersRequest>) -> Reply<v1::SetViewersResponse> {
-        answer(accounts::set_viewers(&self.meta, command_origin(&request)?, request.into_inner())).await
+    async fn set_viewers(
+        &self,
+        request: Request<v1::SetViewersRequest>,
+    ) -> Reply<v1::SetViewersResponse> {
+        answer(accounts::set_viewers(&self.meta, command_origin(&request)?, request.into_inner()))
+            .await
     }
 
-    async fn list_audit(&self, request: Request<v1::ListAuditRequest>) -> Reply<v1::ListAuditResponse> {
+    async fn list_audit(
+        &self,
+        request: Request<v1::ListAuditRequest>,
+    ) -> Reply<v1::ListAuditResponse> {
         answer(async {
             let state = self.meta.read().await?;
             tokio::task::block_in_place(|| list(&state.view(), request.get_ref()))

@@ -40,25 +40,39 @@ fn security(meta: &Meta) -> Result<Option<SecurityRecord>, Failure> {
 }
 
 /// Sets the cluster on its way. `admin_token` comes first, so that nobody is locked out.
-pub(super) async fn secure(meta: &Meta, admin_token: Option<Hash>, goal: TlsStage) -> Result<(), Failure> {
+pub(super) async fn secure(
+    meta: &Meta,
+    admin_token: Option<Hash>,
+    goal: TlsStage,
+) -> Result<(), Failure> {
     let upgrade = next_upgrade_step(meta.read().await?.tables()).map_err(internal_error)?;
     if let Some(step) = upgrade {
         meta.change(CommandOrigin::Node, step, false).await?;
     }
     if let Some(hash) = admin_token {
-        propose(meta, AccessCommand::AdminToken { account: AccountId::from_random(rand::random()), hash }).await?;
+        propose(
+            meta,
+            AccessCommand::AdminToken { account: AccountId::from_random(rand::random()), hash },
+        )
+        .await?;
     }
     let (known, nodes) = (security(meta)?, meta.cluster_state().nodes);
     // the node that made it may have died before another had the key
     let is_lost = |known: &SecurityRecord| {
         known.stage == TlsStage::Accepting
-            && !nodes.iter().any(|node| node.state == "up" && known.reached.contains_key(&NodeId(node.id)))
+            && !nodes
+                .iter()
+                .any(|node| node.state == "up" && known.reached.contains_key(&NodeId(node.id)))
     };
     let authority = match &known {
         Some(known) if !is_lost(known) => known.authority,
         _ => meta.tls().ensure_authority(meta.node())?,
     };
-    propose(meta, AccessCommand::Secure { authority, replaces: known.map(|known| known.authority), goal }).await
+    propose(
+        meta,
+        AccessCommand::Secure { authority, replaces: known.map(|known| known.authority), goal },
+    )
+    .await
 }
 
 /// At the start. Refuses to go on without the TLS that it needs, and replaces an authority that is lost.
@@ -69,16 +83,27 @@ pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure>
     let is_alone = is_only_voter && nodes.iter().all(|other| other.id == node || other.removed);
     match security(meta)? {
         Some(known)
-            if known.stage > TlsStage::Accepting && tls.authority() != Some(known.authority) && is_only_voter =>
+            if known.stage > TlsStage::Accepting
+                && tls.authority() != Some(known.authority)
+                && is_only_voter =>
         {
             let authority = tls.ensure_authority(node)?;
-            propose(meta, AccessCommand::Secure { authority, replaces: Some(known.authority), goal: known.goal })
-                .await?;
+            propose(
+                meta,
+                AccessCommand::Secure {
+                    authority,
+                    replaces: Some(known.authority),
+                    goal: known.goal,
+                },
+            )
+            .await?;
             tracing::warn!(%authority, "made a new certificate authority: clients need `vsctl context accept`, nodes a join token");
         }
         Some(known) if known.stage > TlsStage::Accepting && tls.authority().is_none() => {
-            let failure =
-                Failure::new(ErrorCode::DataDir, format!("the cluster has TLS, and this node has no {TLS_FILE}"));
+            let failure = Failure::new(
+                ErrorCode::DataDir,
+                format!("the cluster has TLS, and this node has no {TLS_FILE}"),
+            );
             return Err(failure.because("it gets one with `--join HOST:PORT`").hint(JOIN_HINT));
         }
         _ if config.node.needs_tls() && !is_alone && tls.stage() < Some(TlsStage::Dialing) => {
@@ -110,14 +135,19 @@ async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let held = held_upgrade_step(meta.read().await?.tables()).map_err(internal_error)?;
     if let Some(step) = held {
         if !config.metadata.upgrade_delay.0.is_zero() {
-            return Err(Failure::new(ErrorCode::Config, "with TLS this library cannot go back to the release before")
-                .hint("to go on: `vsd serve --set metadata.upgrade_delay=0s`"));
+            return Err(Failure::new(
+                ErrorCode::Config,
+                "with TLS this library cannot go back to the release before",
+            )
+            .hint("to go on: `vsd serve --set metadata.upgrade_delay=0s`"));
         }
         meta.change(CommandOrigin::Node, step, false).await?;
     }
-    let (cluster, authority) = (meta.inner.peers.me().cluster, meta.tls().ensure_authority(meta.node())?);
+    let (cluster, authority) =
+        (meta.inner.peers.me().cluster, meta.tls().ensure_authority(meta.node())?);
     let token = Token { cluster, authority, secret: Secret(rand::random()) };
-    let (root, login) = (&config.node.data_dir, format!("vsctl login {}", config.node.advertised_addr()));
+    let (root, login) =
+        (&config.node.data_dir, format!("vsctl login {}", config.node.advertised_addr()));
     if std::io::stderr().is_terminal() {
         eprintln!(
             "\nThis library is encrypted. Its admin token is shown once:\n\n  {}\n\nPaste it into: {login}\n",
@@ -125,7 +155,9 @@ async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
         );
     } else {
         let written = write_secret(root, ADMIN_TOKEN_FILE, &(token.reveal() + "\n"));
-        written.map_err(|error| Failure::new(ErrorCode::DataDir, "cannot write the admin token").because(error))?;
+        written.map_err(|error| {
+            Failure::new(ErrorCode::DataDir, "cannot write the admin token").because(error)
+        })?;
         tracing::warn!(
             "this library is encrypted; log in with: {login} --token-file {}",
             shell_quote_path(&root.join(ADMIN_TOKEN_FILE))
@@ -153,14 +185,17 @@ pub(crate) async fn keep_following(config: Arc<Config>, meta: Meta) {
 
 /// Returns whether there was something to report.
 async fn follow_stage(meta: &Meta) -> Result<bool, Failure> {
-    let Some(known) = security(meta)?.filter(|known| meta.tls().authority() == Some(known.authority)) else {
+    let Some(known) =
+        security(meta)?.filter(|known| meta.tls().authority() == Some(known.authority))
+    else {
         return Ok(false);
     };
     let (node, SecurityRecord { authority, stage, .. }) = (meta.node(), known.clone());
     meta.tls().raise_stage(stage)?;
     // the last node that was behind may have been removed
     let is_due = known.reached.get(&node) < Some(&stage)
-        || stage < known.goal && meta.local().view().nodes_behind(&known).map_err(internal_error)?.is_empty();
+        || stage < known.goal
+            && meta.local().view().nodes_behind(&known).map_err(internal_error)?.is_empty();
     if is_due {
         propose(meta, AccessCommand::StageReached { node, authority, stage }).await?;
     }
@@ -170,14 +205,24 @@ async fn follow_stage(meta: &Meta) -> Result<bool, Failure> {
 /// A member makes itself a join token, and gets the key with it over TLS. So only hashes cross the plain network.
 async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), Failure> {
     let (tls, me, hash) = (meta.tls(), meta.inner.peers.me(), secret.hash());
-    let lacks_key =
-        |known: &SecurityRecord| tls.authority() != Some(known.authority) && tls.stage() <= Some(TlsStage::Accepting);
-    let Some(known) = security(meta)?.filter(|known| lacks_key(known) && !known.reached.is_empty()) else {
+    let lacks_key = |known: &SecurityRecord| {
+        tls.authority() != Some(known.authority) && tls.stage() <= Some(TlsStage::Accepting)
+    };
+    let Some(known) = security(meta)?.filter(|known| lacks_key(known) && !known.reached.is_empty())
+    else {
         return Ok(());
     };
     let grant = Grant::Join { is_reusable: false, used_by: None };
-    propose(meta, AccessCommand::TokenAdd(TokenRecord::new(hash, grant, None, &format!("{} moves to TLS", me.node))))
-        .await?;
+    propose(
+        meta,
+        AccessCommand::TokenAdd(TokenRecord::new(
+            hash,
+            grant,
+            None,
+            &format!("{} moves to TLS", me.node),
+        )),
+    )
+    .await?;
     let request = v1::JoinRequest {
         key: Uuid::from_u64_pair(0, me.node.0).to_string(),
         addr: config.node.advertised_addr(),
@@ -187,7 +232,8 @@ async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), F
         secret: secret.0.to_vec(),
         ..Default::default()
     };
-    let mut failure = Failure::new(ErrorCode::Unreachable, "no node that has the authority's key answers");
+    let mut failure =
+        Failure::new(ErrorCode::Unreachable, "no node that has the authority's key answers");
     for addr in known.reached.keys().filter_map(|holder| meta.inner.peers.addr(*holder)) {
         let credentials = Some(tls.credentials(known.authority));
         let asked = call_addr(

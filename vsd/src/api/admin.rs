@@ -30,8 +30,10 @@ impl Services {
         origin: CommandOrigin,
         request: v1::SetSettingRequest,
     ) -> Result<v1::Setting, Failure> {
-        let unknown =
-            || Failure::new(ErrorCode::NotFound, format!("no setting `{}`", request.name)).hint("vsctl settings ls");
+        let unknown = || {
+            Failure::new(ErrorCode::NotFound, format!("no setting `{}`", request.name))
+                .hint("vsctl settings ls")
+        };
         let name: SettingName = request.name.parse().map_err(|()| unknown())?;
         let value = request.value.unwrap_or(name.default_value());
         let command = match request.value {
@@ -48,7 +50,10 @@ impl Services {
 
 #[tonic::async_trait]
 impl Admin for Services {
-    async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
+    async fn status(
+        &self,
+        request: Request<v1::StatusRequest>,
+    ) -> Result<Response<v1::StatusResponse>, Status> {
         reply(self.build_status(request.into_inner().consistency()).await)
     }
 
@@ -75,7 +80,10 @@ impl Admin for Services {
         reply(list.await)
     }
 
-    async fn set_setting(&self, request: Request<v1::SetSettingRequest>) -> Result<Response<v1::Setting>, Status> {
+    async fn set_setting(
+        &self,
+        request: Request<v1::SetSettingRequest>,
+    ) -> Result<Response<v1::Setting>, Status> {
         // operators are among those whom it records
         if request.get_ref().name == SettingName::AuditKeep.as_str() {
             this_request().caller.require(Need::Scope(Scope::Admin)).map_err(status)?;
@@ -98,7 +106,10 @@ impl Admin for Services {
         reply(self.get_own_chunks(&request.into_inner()))
     }
 
-    async fn set_node(&self, request: Request<v1::SetNodeRequest>) -> Result<Response<v1::SetNodeResponse>, Status> {
+    async fn set_node(
+        &self,
+        request: Request<v1::SetNodeRequest>,
+    ) -> Result<Response<v1::SetNodeResponse>, Status> {
         let origin = command_origin(&request)?;
         reply(self.node_set(origin, request.into_inner()).await)
     }
@@ -155,7 +166,10 @@ impl Admin for Services {
         reply(self.find_chunks(request.into_inner()).await)
     }
 
-    async fn get_care(&self, request: Request<v1::GetCareRequest>) -> Result<Response<v1::GetCareResponse>, Status> {
+    async fn get_care(
+        &self,
+        request: Request<v1::GetCareRequest>,
+    ) -> Result<Response<v1::GetCareResponse>, Status> {
         reply(self.maintenance.status(request.into_inner().job()))
     }
 
@@ -225,15 +239,24 @@ impl Admin for Services {
         reply(self.repair.control_repair(request.into_inner()).await)
     }
 
-    async fn list_jobs(&self, request: Request<v1::ListJobsRequest>) -> Result<Response<v1::ListJobsResponse>, Status> {
+    async fn list_jobs(
+        &self,
+        request: Request<v1::ListJobsRequest>,
+    ) -> Result<Response<v1::ListJobsResponse>, Status> {
         reply(self.jobs(request.into_inner()).await)
     }
 
-    async fn get_job(&self, request: Request<v1::GetJobRequest>) -> Result<Response<v1::Job>, Status> {
+    async fn get_job(
+        &self,
+        request: Request<v1::GetJobRequest>,
+    ) -> Result<Response<v1::Job>, Status> {
         reply(self.job(request.into_inner()).await)
     }
 
-    async fn control_job(&self, request: Request<v1::ControlJobRequest>) -> Result<Response<v1::Job>, Status> {
+    async fn control_job(
+        &self,
+        request: Request<v1::ControlJobRequest>,
+    ) -> Result<Response<v1::Job>, Status> {
         let origin = command_origin(&request)?;
         reply(self.job_control(origin, request.into_inner()).await)
     }
@@ -265,7 +288,10 @@ fn setting(setting: SettingValue) -> v1::Setting {
 impl Cluster for Services {
     type WatchStream = Pin<Box<dyn Stream<Item = Result<v1::ClusterState, Status>> + Send>>;
 
-    async fn watch(&self, _: Request<v1::ClusterWatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
+    async fn watch(
+        &self,
+        _: Request<v1::ClusterWatchRequest>,
+    ) -> Result<Response<Self::WatchStream>, Status> {
         let (to, states) = mpsc::channel(2);
         let (mut closed, mut updates) = (self.shutdown.clone(), self.meta.watch_cluster_state());
         tokio::spawn(async move {
@@ -294,7 +320,9 @@ impl Cluster for Services {
 
 /// The fields whose change a watcher gets at once.
 fn notable_fields(state: &v1::ClusterState) -> impl PartialEq + use<> {
-    let members: Vec<_> = state.members.iter().map(|m| (m.id, m.state.clone(), m.commit, m.voter)).collect();
-    let nodes: Vec<_> = state.nodes.iter().map(|node| (node.id, node.state.clone(), node.chunks)).collect();
+    let members: Vec<_> =
+        state.members.iter().map(|m| (m.id, m.state.clone(), m.commit, m.voter)).collect();
+    let nodes: Vec<_> =
+        state.nodes.iter().map(|node| (node.id, node.state.clone(), node.chunks)).collect();
     (state.leader, state.term, state.epoch, members, nodes)
 }

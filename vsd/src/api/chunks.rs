@@ -49,7 +49,11 @@ impl Services {
             }
         };
         let mut closed = self.shutdown.clone();
-        let states = stream::iter(keys).map(state).buffered(PARALLEL_READS).map(result_code).collect::<Vec<_>>();
+        let states = stream::iter(keys)
+            .map(state)
+            .buffered(PARALLEL_READS)
+            .map(result_code)
+            .collect::<Vec<_>>();
         tokio::select! {
             states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0 }),
             _ = closed.wait_for(|closed| *closed) => Err(Failure::new(ErrorCode::Busy, "this node is stopping")),
@@ -66,7 +70,10 @@ fn keys_of_asset(request: &v1::CheckChunksRequest) -> Result<Vec<ChunkKey>, Fail
             format!("{bytes} bytes are not up to {HASHES_MAX} hashes of {HASH_BYTES} bytes"),
         ));
     }
-    Ok(hashes.iter().map(|hash| ChunkKey { hash: Hash(*hash), asset: AssetId(request.asset) }).collect())
+    Ok(hashes
+        .iter()
+        .map(|hash| ChunkKey { hash: Hash(*hash), asset: AssetId(request.asset) })
+        .collect())
 }
 
 fn result_code(state: ReplicaState) -> u8 {
@@ -87,11 +94,15 @@ const SCAN_KEYS: usize = 1_000;
 const HASH_DIGITS: usize = 64;
 
 impl Services {
-    pub(crate) fn list_own_chunks(&self, request: &v1::ListChunksRequest) -> Result<v1::ListChunksResponse, Failure> {
+    pub(crate) fn list_own_chunks(
+        &self,
+        request: &v1::ListChunksRequest,
+    ) -> Result<v1::ListChunksResponse, Failure> {
         let limit = check_limit(request.limit)?;
         let prefix = HashPrefix::parse(&request.prefix)?;
         let mut after = page_start::<ChunkCursor>(&request.page_token)?.map(|cursor| cursor.0);
-        let mut answer = v1::ListChunksResponse { node: self.node.0, ..v1::ListChunksResponse::default() };
+        let mut answer =
+            v1::ListChunksResponse { node: self.node.0, ..v1::ListChunksResponse::default() };
         for _ in 0..SCAN_KEYS_MAX / SCAN_KEYS {
             let keys = match request.damaged {
                 true => self.store.damaged(after, SCAN_KEYS),
@@ -99,11 +110,14 @@ impl Services {
             };
             for key in &keys {
                 if answer.items.len() == limit {
-                    answer.next_page_token = after.map(|key| ChunkCursor(key).to_string()).unwrap_or_default();
+                    answer.next_page_token =
+                        after.map(|key| ChunkCursor(key).to_string()).unwrap_or_default();
                     return Ok(answer);
                 }
                 after = Some(*key);
-                if prefix.begins(&key.hash) && request.asset.is_none_or(|asset| key.asset.0 == asset) {
+                if prefix.begins(&key.hash)
+                    && request.asset.is_none_or(|asset| key.asset.0 == asset)
+                {
                     answer.items.push(self.chunk(*key));
                 }
             }
@@ -115,7 +129,10 @@ impl Services {
         Ok(answer)
     }
 
-    pub(crate) fn get_own_chunks(&self, request: &v1::GetChunksRequest) -> Result<v1::GetChunksResponse, Failure> {
+    pub(crate) fn get_own_chunks(
+        &self,
+        request: &v1::GetChunksRequest,
+    ) -> Result<v1::GetChunksResponse, Failure> {
         let items = keys(&request.chunks)?.into_iter().map(|key| self.chunk(key)).collect();
         Ok(v1::GetChunksResponse { items, node: self.node.0 })
     }
@@ -135,8 +152,12 @@ impl Services {
                 let (state, why) = match checked {
                     Ok(_) => (ChunkState::Intact, String::new()),
                     Err(ChunkReadError::NotFound) => (ChunkState::Missing, String::new()),
-                    Err(error @ ChunkReadError::Corrupt { .. }) => (ChunkState::Damaged, error.to_string()),
-                    Err(error @ ChunkReadError::Io(_)) => (ChunkState::Unreadable, error.to_string()),
+                    Err(error @ ChunkReadError::Corrupt { .. }) => {
+                        (ChunkState::Damaged, error.to_string())
+                    }
+                    Err(error @ ChunkReadError::Io(_)) => {
+                        (ChunkState::Unreadable, error.to_string())
+                    }
                 };
                 info.set_state(state);
                 info.why = why;
@@ -150,10 +171,16 @@ impl Services {
 
     /// A chunk as the index has it, without reading it.
     fn chunk(&self, key: ChunkKey) -> v1::ChunkInfo {
-        let mut info = v1::ChunkInfo { asset: key.asset.0, hash: key.hash.0.to_vec(), ..v1::ChunkInfo::default() };
+        let mut info = v1::ChunkInfo {
+            asset: key.asset.0,
+            hash: key.hash.0.to_vec(),
+            ..v1::ChunkInfo::default()
+        };
         info.set_state(ChunkState::Missing);
         let holders = self.store.dirs_with(&key);
-        if let Some((dir, location)) = holders.first().and_then(|dir| Some((dir, dir.reader().locate(&key)?))) {
+        if let Some((dir, location)) =
+            holders.first().and_then(|dir| Some((dir, dir.reader().locate(&key)?)))
+        {
             let is_damaged = dir.reader().is_known_damaged(&key);
             info.set_state(if is_damaged { ChunkState::Damaged } else { ChunkState::Stored });
             info.bytes = location.payload_bytes;
@@ -172,10 +199,14 @@ fn invalid(what: &str) -> Failure {
 
 fn keys(names: &[v1::ChunkName]) -> Result<Vec<ChunkKey>, Failure> {
     if names.len() > usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX) {
-        return Err(invalid(&format!("{} chunks are too many; the most are {PAGE_ITEMS_MAX}", names.len())));
+        return Err(invalid(&format!(
+            "{} chunks are too many; the most are {PAGE_ITEMS_MAX}",
+            names.len()
+        )));
     }
     let key = |name: &v1::ChunkName| {
-        let hash = vs_wire::hash_from_wire(&name.hash).map_err(|error| invalid(&error.to_string()))?;
+        let hash =
+            vs_wire::hash_from_wire(&name.hash).map_err(|error| invalid(&error.to_string()))?;
         Ok(ChunkKey { hash, asset: AssetId(name.asset) })
     };
     names.iter().map(key).collect()
@@ -188,7 +219,9 @@ impl HashPrefix {
     fn parse(text: &str) -> Result<Self, Failure> {
         let is_digit = |digit: u8| digit.is_ascii_digit() || (b'a'..=b'f').contains(&digit);
         if text.len() > HASH_DIGITS || !text.bytes().all(is_digit) {
-            return Err(invalid("the beginning of a hash is up to 64 digits from 0 to 9 and a to f"));
+            return Err(invalid(
+                "the beginning of a hash is up to 64 digits from 0 to 9 and a to f",
+            ));
         }
         Ok(Self(text.to_owned()))
     }
@@ -215,9 +248,15 @@ mod tests {
         let leading = |text: &str| HashPrefix::parse(text).ok().map(|prefix| prefix.leading());
         assert_eq!(leading(""), Some(0..=u64::MAX));
         assert_eq!(leading("8"), Some(0x8000_0000_0000_0000..=0x8fff_ffff_ffff_ffff));
-        assert_eq!(leading("0123456789abcdef01"), Some(0x0123_4567_89ab_cdef..=0x0123_4567_89ab_cdef));
+        assert_eq!(
+            leading("0123456789abcdef01"),
+            Some(0x0123_4567_89ab_cdef..=0x0123_4567_89ab_cdef)
+        );
         let hash = Hash::of(b"x");
-        assert!(HashPrefix(hash.to_string()).begins(&hash) && !HashPrefix("00".repeat(32)).begins(&hash));
+        assert!(
+            HashPrefix(hash.to_string()).begins(&hash)
+                && !HashPrefix("00".repeat(32)).begins(&hash)
+        );
         for bad in ["g", "8F", "+1", &"0".repeat(65)] {
             assert!(HashPrefix::parse(bad).is_err(), "{bad}");
         }

@@ -22,7 +22,10 @@ use crate::{
 };
 
 impl Services {
-    pub(crate) async fn jobs(&self, request: v1::ListJobsRequest) -> Result<v1::ListJobsResponse, Failure> {
+    pub(crate) async fn jobs(
+        &self,
+        request: v1::ListJobsRequest,
+    ) -> Result<v1::ListJobsResponse, Failure> {
         let limit = check_limit(request.limit)?;
         let after = page_start(&request.page_token)?;
         let (records, age_ms) = {
@@ -40,7 +43,10 @@ impl Services {
         let last = records.last().filter(|_| records.len() == limit);
         let next_page_token = last.map(|job| job.id.to_string()).unwrap_or_default();
         let rates = self.rates_of(&records).await;
-        let items = records.iter().map(|job| v1::Job { log: Vec::new(), ..job_to_wire(job, &rates) }).collect();
+        let items = records
+            .iter()
+            .map(|job| v1::Job { log: Vec::new(), ..job_to_wire(job, &rates) })
+            .collect();
         Ok(v1::ListJobsResponse { items, next_page_token, age_ms })
     }
 
@@ -64,7 +70,9 @@ impl Services {
     ) -> Result<v1::Job, Failure> {
         let job = JobId(request.job);
         let action = match request.action() {
-            v1::JobAction::Unspecified => return Err(Failure::new(ErrorCode::Invalid, "no action named")),
+            v1::JobAction::Unspecified => {
+                return Err(Failure::new(ErrorCode::Invalid, "no action named"));
+            }
             v1::JobAction::Pause => JobAction::Pause,
             v1::JobAction::Resume => JobAction::Resume,
             v1::JobAction::Cancel => JobAction::Cancel,
@@ -90,7 +98,8 @@ impl Services {
 
     /// The rates of running jobs; none when the leader does not answer.
     async fn rates_of(&self, jobs: &[JobRecord]) -> Rates {
-        let any_runs = jobs.iter().any(|job| matches!(job.state, JobState::Running | JobState::Waiting));
+        let any_runs =
+            jobs.iter().any(|job| matches!(job.state, JobState::Running | JobState::Waiting));
         if !any_runs {
             return Rates::default();
         }
@@ -109,7 +118,10 @@ type Rates = BTreeMap<u64, (u64, Option<u64>)>;
 /// A remove job shows the progress of the drain that it waits for.
 fn with_drain_progress(view: &View<'_>, job: JobRecord) -> Result<JobRecord, Failure> {
     let after = job.depends_on.filter(|_| job.kind == JobKind::Remove);
-    let Some(drain) = after.map_or(Ok(None), |after| view.job(after)).map_err(internal_error)? else { return Ok(job) };
+    let Some(drain) = after.map_or(Ok(None), |after| view.job(after)).map_err(internal_error)?
+    else {
+        return Ok(job);
+    };
     let JobRecord { chunks_total, chunks_done, bytes_total, bytes_done, reads_failed, .. } = drain;
     Ok(JobRecord { chunks_total, chunks_done, bytes_total, bytes_done, reads_failed, ..job })
 }
@@ -132,7 +144,8 @@ fn job_to_wire(job: &JobRecord, rates: &Rates) -> v1::Job {
     let (kind, state) = (kind_name(job.kind), state_name(job.state));
     let running = job.depends_on.filter(|_| job.kind == JobKind::Remove).unwrap_or(job.id);
     let rate = rates.get(&running.0).copied().or_else(|| mean_rate(job));
-    let line = |(at_ms, note): &(u64, JobNote)| v1::JobLine { at_ms: *at_ms, text: note.to_string() };
+    let line =
+        |(at_ms, note): &(u64, JobNote)| v1::JobLine { at_ms: *at_ms, text: note.to_string() };
     v1::Job {
         id: job.id.0,
         kind: kind.to_owned(),
@@ -157,10 +170,12 @@ fn job_to_wire(job: &JobRecord, rates: &Rates) -> v1::Job {
 /// The mean rate since the start, for a migration or an encoding, whose rate the leader does not measure.
 fn mean_rate(job: &JobRecord) -> Option<(u64, Option<u64>)> {
     let ran_ms = job.updated_ms.saturating_sub(job.began_ms);
-    let bytes_per_s = job.bytes_done.saturating_mul(1_000).checked_div(ran_ms).filter(|rate| *rate > 0);
+    let bytes_per_s =
+        job.bytes_done.saturating_mul(1_000).checked_div(ran_ms).filter(|rate| *rate > 0);
     let left = job.bytes_total.saturating_sub(job.bytes_done);
-    let rate = bytes_per_s
-        .filter(|_| matches!(job.kind, JobKind::Migrate | JobKind::Encode) && job.state == JobState::Running)?;
+    let rate = bytes_per_s.filter(|_| {
+        matches!(job.kind, JobKind::Migrate | JobKind::Encode) && job.state == JobState::Running
+    })?;
     Some((rate, left.saturating_mul(1_000).checked_div(rate)))
 }
 

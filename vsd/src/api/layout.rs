@@ -30,19 +30,27 @@ use crate::{
 };
 
 impl Services {
-    pub(crate) async fn layout(&self, request: v1::GetLayoutRequest) -> Result<v1::GetLayoutResponse, Failure> {
+    pub(crate) async fn layout(
+        &self,
+        request: v1::GetLayoutRequest,
+    ) -> Result<v1::GetLayoutResponse, Failure> {
         let (state, age_ms) = self.state(request.consistency()).await?;
         let view = state.view();
         let current = view.current_epoch().map_err(internal_error)?.unwrap_or_default();
         let asked = request.epoch.map_or(current, Epoch);
         let epochs = view.epochs_in_use().map_err(internal_error)?;
-        let layout = self.meta.layouts().get(&view, asked).map_err(internal_error)?.ok_or_else(|| {
-            let kept: Vec<_> = epochs.iter().map(|(epoch, _)| epoch.0.to_string()).collect();
-            let kept = format!("the current one is {}; assets are placed by {}", current.0, kept.join(", "));
-            Failure::new(ErrorCode::NotFound, format!("no layout of epoch {}", asked.0))
-                .because(kept)
-                .hint("see the current one: `vsctl layout show`")
-        })?;
+        let layout =
+            self.meta.layouts().get(&view, asked).map_err(internal_error)?.ok_or_else(|| {
+                let kept: Vec<_> = epochs.iter().map(|(epoch, _)| epoch.0.to_string()).collect();
+                let kept = format!(
+                    "the current one is {}; assets are placed by {}",
+                    current.0,
+                    kept.join(", ")
+                );
+                Failure::new(ErrorCode::NotFound, format!("no layout of epoch {}", asked.0))
+                    .because(kept)
+                    .hint("see the current one: `vsctl layout show`")
+            })?;
         let used = |(epoch, assets): (Epoch, u64)| v1::EpochUse { epoch: epoch.0, assets };
         Ok(v1::GetLayoutResponse {
             layout: Some(v1::Layout::from(&*layout)),
@@ -94,36 +102,51 @@ impl Services {
     pub(crate) async fn check_fits(&self, node: NodeId, wish: v1::NodeWish) -> Result<(), Failure> {
         let state = self.meta.read().await?;
         let nodes = self.node_infos(&state.view())?;
-        let change = v1::NodeChange { node: node.0, wish: wish.into(), ..v1::NodeChange::default() };
+        let change =
+            v1::NodeChange { node: node.0, wish: wish.into(), ..v1::NodeChange::default() };
         let why = self.compute_plan(state, &[change]).await?.problems(&nodes);
         if why.is_empty() {
             return Ok(());
         }
-        let mut failure = Failure::new(ErrorCode::NoSpace, format!("the other nodes cannot take what {node} holds"));
+        let mut failure = Failure::new(
+            ErrorCode::NoSpace,
+            format!("the other nodes cannot take what {node} holds"),
+        );
         failure.why = why;
         Err(failure.hint("vsctl node add HOST:PORT"))
     }
 
-    async fn compute_plan(&self, state: StateRead, changes: &[v1::NodeChange]) -> Result<LayoutPlan, Failure> {
-        let _turn = PLANS
-            .try_acquire()
-            .map_err(|_| Failure::new(ErrorCode::Busy, "this node computes other plans; try again in a moment"))?;
+    async fn compute_plan(
+        &self,
+        state: StateRead,
+        changes: &[v1::NodeChange],
+    ) -> Result<LayoutPlan, Failure> {
+        let _turn = PLANS.try_acquire().map_err(|_| {
+            Failure::new(ErrorCode::Busy, "this node computes other plans; try again in a moment")
+        })?;
         let current = self.meta.layouts().current(&state.view()).map_err(internal_error)?;
-        let current = current.ok_or_else(|| Failure::new(ErrorCode::NotFound, "there is no layout yet"))?;
+        let current =
+            current.ok_or_else(|| Failure::new(ErrorCode::NotFound, "there is no layout yet"))?;
         let (desired, newcomers) = self.desired_nodes(&state.view(), &current, changes)?;
         if !desired.iter().any(|node| node.desired_state == DesiredState::In) {
             return Err(Failure::new(ErrorCode::Conflict, "no node would be left to store data"));
         }
         let changed = desired != current.nodes;
-        let layout = if changed { Arc::new(self.meta.layout_with(&current, desired).await?) } else { current };
+        let layout = if changed {
+            Arc::new(self.meta.layout_with(&current, desired).await?)
+        } else {
+            current
+        };
         let (layouts, target) = (self.meta.layouts().clone(), layout.clone());
         let walk = move || {
             let (diff, unplaceable, rooms) = Default::default();
             let mut walk = AssetWalk { target: &target, diff, unplaceable, rooms };
-            walk.all(&state.view(), |since| layouts.get(&state.view(), since)).map(|()| (walk.diff, walk.unplaceable))
+            walk.all(&state.view(), |since| layouts.get(&state.view(), since))
+                .map(|()| (walk.diff, walk.unplaceable))
         };
         let walked = tokio::task::spawn_blocking(walk).await;
-        let walked = walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
+        let walked =
+            walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
         let (diff, unplaceable) = walked.map_err(internal_error)?;
         Ok(LayoutPlan { layout, changed, newcomers, diff, unplaceable })
     }
@@ -137,8 +160,10 @@ impl Services {
     ) -> Result<(Vec<LayoutNode>, Vec<NodeId>), Failure> {
         let records = view.all_nodes().map_err(internal_error)?;
         let cluster = self.meta.cluster_state();
-        let is_up = |id: NodeId| cluster.nodes.iter().any(|node| node.id == id.0 && node.state == "up");
-        let joins = |record: &NodeRecord| record.desired_state == DesiredState::In && is_up(record.id);
+        let is_up =
+            |id: NodeId| cluster.nodes.iter().any(|node| node.id == id.0 && node.state == "up");
+        let joins =
+            |record: &NodeRecord| record.desired_state == DesiredState::In && is_up(record.id);
         let stores = |record: &&NodeRecord| record.has_role(Role::Storage);
         let of = |record: &NodeRecord| {
             let listed = current.nodes.iter().find(|listed| listed.id == record.id);
@@ -150,7 +175,10 @@ impl Services {
                 desired_state: record.desired_state,
             }
         };
-        let listed = records.iter().filter(stores).filter(|record| current.contains(record.id) || joins(record));
+        let listed = records
+            .iter()
+            .filter(stores)
+            .filter(|record| current.contains(record.id) || joins(record));
         let mut desired: Vec<_> = listed.map(of).collect();
         let (mut newcomers, mut seen) = (Vec::new(), Vec::new());
         let mut next = records.last().map_or(1, |record| record.id.0 + 1);
@@ -171,8 +199,11 @@ impl Services {
                     desired_state: DesiredState::In,
                 });
             } else if desired.iter().all(|node| node.id != id) {
-                let record = records.iter().find(|record| record.id == id && record.has_role(Role::Storage));
-                let unknown = || Failure::new(ErrorCode::NotFound, format!("no node {id} that stores chunks"));
+                let record =
+                    records.iter().find(|record| record.id == id && record.has_role(Role::Storage));
+                let unknown = || {
+                    Failure::new(ErrorCode::NotFound, format!("no node {id} that stores chunks"))
+                };
                 desired.push(of(record.ok_or_else(unknown)?));
             }
             let Some(node) = desired.iter_mut().find(|node| node.id == id) else { continue };
@@ -221,7 +252,8 @@ impl AssetWalk<'_> {
         }
         let layouts = [since.clone(), self.target.clone()];
         let target = plan::target_layout(scheme, &layouts, |_| NodeState::Up);
-        let is_cut = scheme.is_erasure_coded() && self.target.width() < scheme.width().min(since.width());
+        let is_cut =
+            scheme.is_erasure_coded() && self.target.width() < scheme.width().min(since.width());
         let has_room = !is_cut && target.is_some_and(|target| target.epoch == self.target.epoch);
         self.rooms.insert((scheme, since.epoch), has_room);
         has_room
@@ -256,12 +288,12 @@ impl LayoutPlan {
     /// Why the layout cannot be used.
     fn problems(&self, nodes: &[v1::NodeInfo]) -> Vec<String> {
         let forecast = self.diff.forecast(&disk_usage(nodes));
-        let too_full = forecast.iter().filter(|forecast| forecast.check_space() == SpaceCheck::TooFull);
+        let too_full =
+            forecast.iter().filter(|forecast| forecast.check_space() == SpaceCheck::TooFull);
         let room = self.layout.width();
-        let unplaceable = self
-            .unplaceable
-            .iter()
-            .map(|(scheme, assets)| format!("{room} nodes are too few for {assets} assets with the scheme {scheme}"));
+        let unplaceable = self.unplaceable.iter().map(|(scheme, assets)| {
+            format!("{room} nodes are too few for {assets} assets with the scheme {scheme}")
+        });
         too_full.map(ToString::to_string).chain(unplaceable).collect()
     }
 
@@ -271,7 +303,8 @@ impl LayoutPlan {
         let planned = |id: NodeId| {
             let listed = self.layout.nodes.iter().find(|node| node.id == id);
             let info = infos.iter().find(|info| info.id == id.0).cloned().unwrap_or_default();
-            let NodeTransfer { incoming, outgoing } = self.diff.nodes.get(&id).copied().unwrap_or_default();
+            let NodeTransfer { incoming, outgoing } =
+                self.diff.nodes.get(&id).copied().unwrap_or_default();
             let takes = listed.filter(|node| node.desired_state == DesiredState::In);
             let wish = match listed.map_or(DesiredState::Out, |node| node.desired_state) {
                 DesiredState::In => v1::NodeWish::In,
@@ -289,7 +322,8 @@ impl LayoutPlan {
                 chunks_out: outgoing.chunks,
                 bytes_out: outgoing.bytes,
                 disk_used_bytes: info.disk_used_bytes,
-                disk_used_after_bytes: (info.disk_used_bytes + incoming.bytes).saturating_sub(outgoing.bytes),
+                disk_used_after_bytes: (info.disk_used_bytes + incoming.bytes)
+                    .saturating_sub(outgoing.bytes),
                 disk_total_bytes: info.disk_total_bytes,
             }
         };

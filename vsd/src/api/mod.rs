@@ -25,7 +25,8 @@ use vs_core::{
 use vs_wire::{
     CLUSTER_KEY, FILE_DESCRIPTOR_SET, MESSAGE_BYTES_MAX, status_from_failure,
     v1::{
-        admin_server::AdminServer, cluster_server::ClusterServer, meta_server::MetaServer, upload_server::UploadServer,
+        admin_server::AdminServer, cluster_server::ClusterServer, meta_server::MetaServer,
+        upload_server::UploadServer,
     },
 };
 
@@ -33,12 +34,18 @@ use crate::upload::service::UploadService;
 use services::Services;
 
 /// All gRPC services behind one router, with health and reflection.
-pub(crate) fn router(cluster: ClusterId, services: Services, others: Routes) -> Result<axum::Router, Failure> {
+pub(crate) fn router(
+    cluster: ClusterId,
+    services: Services,
+    others: Routes,
+) -> Result<axum::Router, Failure> {
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1()
-        .map_err(|error| Failure::new(ErrorCode::Internal, "reflection cannot be set up").because(error))?;
+        .map_err(|error| {
+            Failure::new(ErrorCode::Internal, "reflection cannot be set up").because(error)
+        })?;
     let (health, health_service) = tonic_health::server::health_reporter();
     tokio::spawn(async move {
         health.set_serving::<MetaServer<Services>>().await;
@@ -46,8 +53,8 @@ pub(crate) fn router(cluster: ClusterId, services: Services, others: Routes) -> 
         health.set_serving::<AdminServer<Services>>().await;
         health.set_serving::<ClusterServer<Services>>().await;
     });
-    let upload =
-        UploadServer::new(UploadService::new(services.uploader.clone())).max_decoding_message_size(MESSAGE_BYTES_MAX);
+    let upload = UploadServer::new(UploadService::new(services.uploader.clone()))
+        .max_decoding_message_size(MESSAGE_BYTES_MAX);
     let routes = others
         .add_service(health_service)
         .add_service(reflection)
@@ -60,12 +67,17 @@ pub(crate) fn router(cluster: ClusterId, services: Services, others: Routes) -> 
         .add_service(ClusterServer::new(services))
         .add_service(upload);
     let own = cluster.to_string();
-    Ok(routes.prepare().into_axum_router().layer(InterceptorLayer::new(move |request| check_cluster(&own, request))))
+    Ok(routes
+        .prepare()
+        .into_axum_router()
+        .layer(InterceptorLayer::new(move |request| check_cluster(&own, request))))
 }
 
 /// Refuses a call that is meant for another cluster.
 fn check_cluster(own: &str, request: Request<()>) -> Result<Request<()>, Status> {
-    let Some(meant) = request.metadata().get(CLUSTER_KEY).filter(|meant| *meant != own) else { return Ok(request) };
+    let Some(meant) = request.metadata().get(CLUSTER_KEY).filter(|meant| *meant != own) else {
+        return Ok(request);
+    };
     let failure = Failure::new(ErrorCode::OtherCluster, "another library answers at this address")
         .because(format!("expected cluster {}, found {own}", meant.to_str().unwrap_or_default()))
         .because("was the node started with an empty data directory?")

@@ -38,13 +38,19 @@ impl Services {
         let node = NodeId(request.node);
         let state = self.meta.read().await?;
         let before = self.node_in(&state.view(), request.node)?;
-        let previous = previous_response(&state.view(), origin)?.map(Response::into_result).transpose()?;
+        let previous =
+            previous_response(&state.view(), origin)?.map(Response::into_result).transpose()?;
         let repeated = previous.is_some();
-        let record = state.view().node(node).map_err(internal_error)?.ok_or_else(|| unknown(request.node))?;
+        let record = state
+            .view()
+            .node(node)
+            .map_err(internal_error)?
+            .ok_or_else(|| unknown(request.node))?;
         let zone = request.zone.clone().filter(|zone| zone != record.zone());
         let weight_milli = request.weight_milli.filter(|weight| *weight != record.weight_milli());
         let changed = repeated || zone.is_some() || weight_milli.is_some();
-        let epoch = state.view().current_epoch().map_err(internal_error)?.map_or(0, |epoch| epoch.0);
+        let epoch =
+            state.view().current_epoch().map_err(internal_error)?.map_or(0, |epoch| epoch.0);
         if request.dry_run || repeated || !changed {
             let node = v1::NodeInfo {
                 zone: zone.unwrap_or(before.zone.clone()),
@@ -56,9 +62,17 @@ impl Services {
         let set = Command::NodeSet { node, zone, weight_milli };
         self.meta.propose_for(origin, set).await?.into_result()?;
         let state = self.meta.read().await?;
-        let record = state.view().node(node).map_err(internal_error)?.ok_or_else(|| unknown(request.node))?;
-        let epoch = state.view().current_epoch().map_err(internal_error)?.map_or(0, |epoch| epoch.0);
-        let node = v1::NodeInfo { weight_milli: record.weight_milli(), ..self.node_in(&state.view(), request.node)? };
+        let record = state
+            .view()
+            .node(node)
+            .map_err(internal_error)?
+            .ok_or_else(|| unknown(request.node))?;
+        let epoch =
+            state.view().current_epoch().map_err(internal_error)?.map_or(0, |epoch| epoch.0);
+        let node = v1::NodeInfo {
+            weight_milli: record.weight_milli(),
+            ..self.node_in(&state.view(), request.node)?
+        };
         Ok(v1::SetNodeResponse { node: Some(node), changed, epoch })
     }
 
@@ -71,12 +85,21 @@ impl Services {
         let node = NodeId(request.node);
         let desired_state = if request.undrain { DesiredState::In } else { DesiredState::Draining };
         let state = self.meta.read().await?;
-        let record = state.view().node(node).map_err(internal_error)?.ok_or_else(|| unknown(request.node))?;
-        let previous = previous_response(&state.view(), origin)?.map(Response::into_result).transpose()?;
+        let record = state
+            .view()
+            .node(node)
+            .map_err(internal_error)?
+            .ok_or_else(|| unknown(request.node))?;
+        let previous =
+            previous_response(&state.view(), origin)?.map(Response::into_result).transpose()?;
         let info = self.node_in(&state.view(), request.node)?;
         if record.desired_state == desired_state || previous.is_some() {
             let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
-            return Ok(v1::DrainNodeResponse { node: Some(info), changed: previous.is_some(), job });
+            return Ok(v1::DrainNodeResponse {
+                node: Some(info),
+                changed: previous.is_some(),
+                job,
+            });
         }
         drop(state);
         let command = Command::NodeSetDesiredState { node, desired_state };
@@ -86,13 +109,25 @@ impl Services {
         }
         if request.dry_run {
             self.meta.dry_run(command).await?.into_result()?;
-            let state = if request.undrain { info.state.replace("draining", "up") } else { "draining".to_owned() };
-            return Ok(v1::DrainNodeResponse { node: Some(v1::NodeInfo { state, ..info }), changed: true, job: None });
+            let state = if request.undrain {
+                info.state.replace("draining", "up")
+            } else {
+                "draining".to_owned()
+            };
+            return Ok(v1::DrainNodeResponse {
+                node: Some(v1::NodeInfo { state, ..info }),
+                changed: true,
+                job: None,
+            });
         }
         self.meta.propose_for(origin, command).await?.into_result()?;
         let state = self.meta.read().await?;
         let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
-        Ok(v1::DrainNodeResponse { node: Some(self.node_in(&state.view(), request.node)?), changed: true, job })
+        Ok(v1::DrainNodeResponse {
+            node: Some(self.node_in(&state.view(), request.node)?),
+            changed: true,
+            job,
+        })
     }
 
     pub(crate) async fn node_rm(
@@ -102,9 +137,16 @@ impl Services {
     ) -> Result<v1::RemoveNodeResponse, Failure> {
         let node = NodeId(request.node);
         let state = self.meta.read().await?;
-        let record = state.view().node(node).map_err(internal_error)?.ok_or_else(|| unknown(request.node))?;
+        let record = state
+            .view()
+            .node(node)
+            .map_err(internal_error)?
+            .ok_or_else(|| unknown(request.node))?;
         let before = self.node_in(&state.view(), request.node)?;
-        let repeated = previous_response(&state.view(), origin)?.map(Response::into_result).transpose()?.is_some();
+        let repeated = previous_response(&state.view(), origin)?
+            .map(Response::into_result)
+            .transpose()?
+            .is_some();
         let open = Self::open_job_for(&state.view(), node, JobKind::Remove)?;
         drop(state);
         if record.removed || repeated || (open.is_some() && !request.lost) {
@@ -116,12 +158,18 @@ impl Services {
             });
         }
         if request.lost && before.state != "down" {
-            return Err(Failure::new(ErrorCode::Conflict, format!("{node} is {}, not down", before.state))
-                .because("its chunks are not lost: without --lost they are moved first"));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{node} is {}, not down", before.state),
+            )
+            .because("its chunks are not lost: without --lost they are moved first"));
         }
         let is_accepted = request.accept_loss && !request.dry_run;
-        let mut lost_videos =
-            if request.lost && !is_accepted { self.videos_lost_with(node).await? } else { Vec::new() };
+        let mut lost_videos = if request.lost && !is_accepted {
+            self.videos_lost_with(node).await?
+        } else {
+            Vec::new()
+        };
         let lost_videos_total = lost_videos.len() as u64;
         lost_videos.truncate(PAGE_ITEMS_MAX as usize);
         if lost_videos_total > 0 && !request.dry_run {
@@ -143,7 +191,8 @@ impl Services {
                 .hint(format!("vsctl node rm {node} --lost")));
             }
             Ok(_) | Err(_) => {
-                let desired_state = Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
+                let desired_state =
+                    Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
                 self.meta.dry_run(desired_state.clone()).await?.into_result()?;
                 self.check_fits(node, v1::NodeWish::Out).await?;
                 desired_state
@@ -173,7 +222,9 @@ impl Services {
     /// The open job of a kind for a node.
     fn open_job_for(view: &View<'_>, node: NodeId, kind: JobKind) -> Result<Option<u64>, Failure> {
         let jobs = view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
-        let open = jobs.iter().find(|job| (job.kind, job.node) == (kind, Some(node)) && !job.state.is_over());
+        let open = jobs
+            .iter()
+            .find(|job| (job.kind, job.node) == (kind, Some(node)) && !job.state.is_over());
         Ok(open.map(|job| job.id.0))
     }
 
@@ -183,16 +234,23 @@ impl Services {
     ) -> Result<v1::TransferLeadershipResponse, Failure> {
         let now = self.meta.cluster_state();
         if let Some(to) = request.to {
-            let member = now.members.iter().find(|member| member.id == to).ok_or_else(|| unknown(to))?;
+            let member =
+                now.members.iter().find(|member| member.id == to).ok_or_else(|| unknown(to))?;
             if !member.voter {
-                return Err(Failure::new(ErrorCode::Conflict, format!("{} does not vote", NodeId(to)))
-                    .hint("vsctl cluster members"));
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    format!("{} does not vote", NodeId(to)),
+                )
+                .hint("vsctl cluster members"));
             }
         }
         if request.dry_run {
-            let target = now.members.iter().filter(|member| member.voter && Some(member.id) != now.leader);
-            let target = request.to.or(target.max_by_key(|member| member.r#match).map(|member| member.id));
-            let to = target.ok_or_else(|| Failure::new(ErrorCode::Conflict, "there is no other voter"))?;
+            let target =
+                now.members.iter().filter(|member| member.voter && Some(member.id) != now.leader);
+            let target =
+                request.to.or(target.max_by_key(|member| member.r#match).map(|member| member.id));
+            let to = target
+                .ok_or_else(|| Failure::new(ErrorCode::Conflict, "there is no other voter"))?;
             let from = now.leader.unwrap_or_default();
             return Ok(v1::TransferLeadershipResponse { from, to, term: now.term, took_ms: 0 });
         }
@@ -201,7 +259,12 @@ impl Services {
         // a read succeeds once a quorum follows the new leader
         self.meta.read().await?;
         let took_ms = as_millis(began.elapsed());
-        Ok(v1::TransferLeadershipResponse { from: from.0, to: to.0, term: self.meta.cluster_state().term, took_ms })
+        Ok(v1::TransferLeadershipResponse {
+            from: from.0,
+            to: to.0,
+            term: self.meta.cluster_state().term,
+            took_ms,
+        })
     }
 
     pub(crate) async fn snapshot_members(
@@ -209,13 +272,16 @@ impl Services {
         request: &v1::TakeSnapshotRequest,
     ) -> Result<v1::TakeSnapshotResponse, Failure> {
         let members = self.meta.cluster_state().members;
-        let wanted: Vec<_> =
-            members.iter().filter(|member| request.node.is_none_or(|node| node == member.id)).collect();
+        let wanted: Vec<_> = members
+            .iter()
+            .filter(|member| request.node.is_none_or(|node| node == member.id))
+            .collect();
         if wanted.is_empty() {
             return Err(unknown(request.node.unwrap_or_default()));
         }
         let take = async |member: &v1::Member| {
-            let (node, mut taken) = (member.id, v1::TakenSnapshot { node: member.id, ..Default::default() });
+            let (node, mut taken) =
+                (member.id, v1::TakenSnapshot { node: member.id, ..Default::default() });
             if request.dry_run {
                 return taken;
             }
@@ -233,8 +299,14 @@ impl Services {
         let members = self.meta.cluster_state();
         let nodes = self.node_infos(&self.meta.stale().state.view())?;
         let ask = async |member: &v1::Member| {
-            if nodes.iter().any(|node| node.id == member.id && node.command_version != COMMAND_VERSION) {
-                let why = Failure::new(ErrorCode::NotSupported, "it runs another vsd, whose digests differ");
+            if nodes
+                .iter()
+                .any(|node| node.id == member.id && node.command_version != COMMAND_VERSION)
+            {
+                let why = Failure::new(
+                    ErrorCode::NotSupported,
+                    "it runs another vsd, whose digests differ",
+                );
                 return (member.id, Err(PeerError::Refused(why)));
             }
             (member.id, self.meta.digest_of(NodeId(member.id), index).await)

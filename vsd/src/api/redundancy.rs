@@ -67,7 +67,8 @@ impl PlacedGroup {
 
     /// Whether these chunks are enough to read it.
     fn reads(&self, chunks: &HashSet<ChunkHash>) -> bool {
-        self.group.members.iter().filter(|member| chunks.contains(&member.hash)).count() >= self.group.data_count
+        self.group.members.iter().filter(|member| chunks.contains(&member.hash)).count()
+            >= self.group.data_count
     }
 }
 
@@ -78,25 +79,39 @@ impl Services {
         state: StateRead,
         asset: AssetRecord,
     ) -> Result<v1::Redundancy, Failure> {
-        let layout = self.meta.layouts().get(&state.view(), asset.placement_epoch).map_err(internal_error)?;
+        let layout = self
+            .meta
+            .layouts()
+            .get(&state.view(), asset.placement_epoch)
+            .map_err(internal_error)?;
         let layout = layout.ok_or_else(|| {
-            Failure::new(ErrorCode::Internal, format!("the layout of {} is missing", asset.placement_epoch))
+            Failure::new(
+                ErrorCode::Internal,
+                format!("the layout of {} is missing", asset.placement_epoch),
+            )
         })?;
         let infos = self.node_infos(&state.view())?;
         let (id, room) = (asset.id, layout.width());
         let (width, unwritten) = (asset.scheme.width(), asset.missing_replicas);
         // a small cluster with a copy on every node does the best that it can
-        let is_on_all_nodes =
-            !asset.scheme.is_erasure_coded() && infos.iter().filter(|info| info.state != "out").count() <= room;
-        let mut answer = v1::Redundancy { stand_ins: asset.handoffs, owed: unwritten, ..v1::Redundancy::default() };
+        let is_on_all_nodes = !asset.scheme.is_erasure_coded()
+            && infos.iter().filter(|info| info.state != "out").count() <= room;
+        let mut answer = v1::Redundancy {
+            stand_ins: asset.handoffs,
+            owed: unwritten,
+            ..v1::Redundancy::default()
+        };
         // a long video has a hundred parts to decode
         let listed = tokio::task::spawn_blocking(move || groups(&state.view(), &asset)).await;
-        let groups = listed.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))??;
+        let groups =
+            listed.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))??;
 
         let nodes = ChunkQueryClient::with_timeout(NODE_TIMEOUT);
-        let addr_of = |id: NodeId| infos.iter().find(|info| info.id == id.0).filter(|info| may_answer(info));
+        let addr_of =
+            |id: NodeId| infos.iter().find(|info| info.id == id.0).filter(|info| may_answer(info));
         let held = |node, chunks: Vec<ChunkHash>| {
-            let (question, addr) = (ChunkQuery { node, asset: id, log_index: 0, verify_data: false }, addr_of(node));
+            let (question, addr) =
+                (ChunkQuery { node, asset: id, log_index: 0, verify_data: false }, addr_of(node));
             let nodes = &nodes;
             async move {
                 match addr {
@@ -105,11 +120,19 @@ impl Services {
                 }
             }
         };
-        let ask = async |desired: Vec<(NodeId, ChunkHash)>| ChunkReport::collect(desired, held).await;
-        let report = ask(groups.iter().flat_map(|placed| placed.placing(&layout).replicas_to_query()).collect()).await;
+        let ask =
+            async |desired: Vec<(NodeId, ChunkHash)>| ChunkReport::collect(desired, held).await;
+        let report = ask(groups
+            .iter()
+            .flat_map(|placed| placed.placing(&layout).replicas_to_query())
+            .collect())
+        .await;
         let presence = |id| if addr_of(id).is_some() { NodeState::Up } else { NodeState::Down };
         let health = |placed: &PlacedGroup| {
-            let found = placed.placing(&layout).plan_repair(presence, |node, chunk| report.status(node, chunk)).health;
+            let found = placed
+                .placing(&layout)
+                .plan_repair(presence, |node, chunk| report.status(node, chunk))
+                .health;
             // the layout has fewer nodes than the scheme needs
             if found == GroupHealth::Healthy && room < placed.group.width && !is_on_all_nodes {
                 GroupHealth::Degraded
@@ -121,10 +144,14 @@ impl Services {
 
         // like a reader, look on all nodes for chunks that are not where they belong
         let not_found = found.iter().filter(|(_, health)| *health == GroupHealth::Missing);
-        let not_found: HashSet<_> =
-            not_found.flat_map(|(placed, _)| &placed.group.members).map(|member| member.hash).collect();
-        let everywhere =
-            infos.iter().flat_map(|info| not_found.iter().map(|chunk| (NodeId(info.id), *chunk))).collect();
+        let not_found: HashSet<_> = not_found
+            .flat_map(|(placed, _)| &placed.group.members)
+            .map(|member| member.hash)
+            .collect();
+        let everywhere = infos
+            .iter()
+            .flat_map(|info| not_found.iter().map(|chunk| (NodeId(info.id), *chunk)))
+            .collect();
         let elsewhere: HashSet<_> = ask(everywhere).await.stored().collect();
         for (placed, health) in found {
             let data = u64::try_from(placed.group.data_count).unwrap_or(0);
@@ -156,7 +183,13 @@ fn groups(view: &View<'_>, asset: &AssetRecord) -> Result<Vec<PlacedGroup>, Fail
     Ok(all)
 }
 
-fn note(room: usize, width: usize, is_on_all_nodes: bool, unwritten: u64, unresponsive: &[NodeId]) -> String {
+fn note(
+    room: usize,
+    width: usize,
+    is_on_all_nodes: bool,
+    unwritten: u64,
+    unresponsive: &[NodeId],
+) -> String {
     let mut notes = Vec::new();
     if room < width {
         notes.push(match is_on_all_nodes {
@@ -213,9 +246,10 @@ impl PolicyContext {
     /// The same with the views read, if they matter.
     fn desired_in(&self, view: &View<'_>, asset: &AssetRecord) -> Result<DesiredScheme, Failure> {
         Ok(match self.desired(asset.into(), 0) {
-            DesiredScheme { reason: SchemeReason::Views(_), .. } => {
-                self.desired(asset.into(), scheme_policy::total_views(*view, asset.id).map_err(internal_error)?)
-            }
+            DesiredScheme { reason: SchemeReason::Views(_), .. } => self.desired(
+                asset.into(),
+                scheme_policy::total_views(*view, asset.id).map_err(internal_error)?,
+            ),
             desired => desired,
         })
     }
@@ -231,8 +265,13 @@ impl Services {
     pub(crate) fn policy_context(&self, view: &View<'_>) -> Result<PolicyContext, Failure> {
         let layout = self.meta.layouts().current(view).map_err(internal_error)?;
         let cluster = self.meta.watch_cluster_state().borrow().clone();
-        let down: Vec<_> = cluster.nodes.iter().filter(|node| node.state == "down").map(|node| node.id).collect();
-        let up = layout.iter().flat_map(|layout| &layout.nodes).filter(|node| !down.contains(&node.id.0)).count();
+        let down: Vec<_> =
+            cluster.nodes.iter().filter(|node| node.state == "down").map(|node| node.id).collect();
+        let up = layout
+            .iter()
+            .flat_map(|layout| &layout.nodes)
+            .filter(|node| !down.contains(&node.id.0))
+            .count();
         Ok(PolicyContext {
             policy: RedundancyPolicy::from_settings(*view).map_err(internal_error)?,
             now: view.cluster_time().map_err(internal_error)?,
@@ -266,9 +305,15 @@ impl Services {
         }
         let jobs = view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?;
         let progress = match jobs.iter().find(|job| {
-            job.kind == vsd_core::meta::table::JobKind::Migrate && job.asset == Some(asset.id) && !job.state.is_over()
+            job.kind == vsd_core::meta::table::JobKind::Migrate
+                && job.asset == Some(asset.id)
+                && !job.state.is_over()
         }) {
-            Some(job) => format!("{} % ({})", (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0), job.id),
+            Some(job) => format!(
+                "{} % ({})",
+                (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0),
+                job.id
+            ),
             None => "0 %, waiting for its turn".to_owned(),
         };
         Ok(format!("being changed to {desired}: {progress}"))
@@ -283,10 +328,15 @@ impl Services {
     ) -> Result<v1::RedundancyInfo, Failure> {
         let views = scheme_policy::total_views(*view, asset.id).map_err(internal_error)?;
         let desired = context.desired(asset.into(), views);
-        let room = self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
+        let room =
+            self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
         let physical = asset.physical_bytes(room);
         let is_as_desired = desired.scheme == asset.scheme;
-        let wanted_bytes = if is_as_desired { physical } else { estimated_bytes(asset, desired.scheme, context.room) };
+        let wanted_bytes = if is_as_desired {
+            physical
+        } else {
+            estimated_bytes(asset, desired.scheme, context.room)
+        };
         Ok(v1::RedundancyInfo {
             video: video.id.to_string(),
             title: video.title.clone(),
@@ -323,7 +373,8 @@ impl Services {
             let asset = asset_of(&view, video)?;
             self.redundancy_of(&view, video, &asset, &context)
         };
-        let mut answer = v1::ListRedundancyResponse { age_ms, ..v1::ListRedundancyResponse::default() };
+        let mut answer =
+            v1::ListRedundancyResponse { age_ms, ..v1::ListRedundancyResponse::default() };
         if !request.video.is_empty() {
             answer.items.push(of(&find_video(&view, &request.video)?)?);
             return Ok(answer);
@@ -333,9 +384,13 @@ impl Services {
             let page = view.videos(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
             let Some(last) = page.last() else { return Ok(answer) };
             after = Some(last.id);
-            for video in page.iter().filter(|video| video.trashed.is_none() && this_request().caller.may_see(video)) {
+            for video in page
+                .iter()
+                .filter(|video| video.trashed.is_none() && this_request().caller.may_see(video))
+            {
                 if answer.items.len() == limit {
-                    answer.next_page_token = answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
+                    answer.next_page_token =
+                        answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
                     return Ok(answer);
                 }
                 answer.items.push(of(video)?);
@@ -352,8 +407,13 @@ impl Services {
         let state = self.meta.read().await?;
         let before = previous_response(&state.view(), origin)?;
         let video = find_own_content(&state.view(), &request.video)?;
-        let sharing = state.view().videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
-        let shared_with = sharing.into_iter().filter(|other| other.id != video.id).map(|other| other.title).collect();
+        let sharing =
+            state.view().videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
+        let shared_with = sharing
+            .into_iter()
+            .filter(|other| other.id != video.id)
+            .map(|other| other.title)
+            .collect();
         let set = Command::RedundancySet { video: video.id, redundancy };
         match before {
             Some(response) => drop(response.into_result()?),
@@ -361,7 +421,10 @@ impl Services {
                 self.meta.dry_run(set).await?.into_result()?;
                 let (view, context) = (state.view(), self.policy_context(&state.view())?);
                 let asset = AssetRecord { redundancy, ..asset_of(&view, &video)? };
-                return Ok(v1::RedundancyInfo { shared_with, ..self.redundancy_of(&view, &video, &asset, &context)? });
+                return Ok(v1::RedundancyInfo {
+                    shared_with,
+                    ..self.redundancy_of(&view, &video, &asset, &context)?
+                });
             }
             None => drop(self.meta.propose_for(origin, set).await?.into_result()?),
         }
@@ -391,8 +454,12 @@ impl RedundancyIssues {
     pub(crate) fn add_warnings(&self, context: &PolicyContext, notes: &mut Vec<String>) {
         let videos = |count: u64| counted(count, "video");
         if self.damaged > 0 {
-            let mut titles: Vec<_> =
-                self.damaged_titles.iter().take(DAMAGED_TITLES_MAX).map(|title| format!("\"{title}\"")).collect();
+            let mut titles: Vec<_> = self
+                .damaged_titles
+                .iter()
+                .take(DAMAGED_TITLES_MAX)
+                .map(|title| format!("\"{title}\""))
+                .collect();
             if self.damaged > DAMAGED_TITLES_MAX {
                 titles.push("more in `vsctl ls --filter status=damaged`".to_owned());
             }
@@ -404,7 +471,10 @@ impl RedundancyIssues {
             notes.push(DAMAGE_ADVICE.to_owned());
         }
         if self.misplaced > 0 {
-            notes.push(format!("{} not fully replicated yet: see `vsctl repair status`", videos(self.misplaced)));
+            notes.push(format!(
+                "{} not fully replicated yet: see `vsctl repair status`",
+                videos(self.misplaced)
+            ));
         }
         if self.deferred > 0 {
             notes.push(format!("{}: {}", videos(self.deferred), too_few(context.up)));

@@ -43,7 +43,10 @@ pub(crate) struct Services {
 
 impl Services {
     /// The state, as fresh as asked for; with its age where it may be stale.
-    pub(crate) async fn state(&self, consistency: v1::Consistency) -> Result<(StateRead, Option<u64>), Failure> {
+    pub(crate) async fn state(
+        &self,
+        consistency: v1::Consistency,
+    ) -> Result<(StateRead, Option<u64>), Failure> {
         match consistency {
             v1::Consistency::Linearizable => Ok((self.meta.read().await?, None)),
             v1::Consistency::Stale => {
@@ -66,7 +69,9 @@ pub(crate) fn video_status(status: &IngestStatus) -> v1::VideoStatus {
 
 pub(crate) fn asset_of(view: &View<'_>, record: &VideoRecord) -> Result<AssetRecord, Failure> {
     let asset = view.asset(record.asset).map_err(internal_error)?;
-    asset.ok_or_else(|| Failure::new(ErrorCode::Internal, format!("video {} has no asset", record.id)))
+    asset.ok_or_else(|| {
+        Failure::new(ErrorCode::Internal, format!("video {} has no asset", record.id))
+    })
 }
 
 /// The video with this id, prefix of an id, or title, among those that the caller may see.
@@ -74,16 +79,23 @@ pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Fai
     // any other name than a whole id may need a scan of all videos
     let request = this_request();
     let resolve = || view.resolve_among(text, |video| request.caller.may_see(video));
-    let found = if text.parse::<VideoId>().is_ok() { resolve() } else { tokio::task::block_in_place(resolve) };
+    let found = if text.parse::<VideoId>().is_ok() {
+        resolve()
+    } else {
+        tokio::task::block_in_place(resolve)
+    };
     match found.map_err(internal_error)? {
         VideoMatch::One(record) => Ok(*record),
-        VideoMatch::None => Err(Failure::new(ErrorCode::NotFound, format!("no video `{text}`")).hint("vsctl ls")),
+        VideoMatch::None => {
+            Err(Failure::new(ErrorCode::NotFound, format!("no video `{text}`")).hint("vsctl ls"))
+        }
         VideoMatch::Ambiguous(candidates) => {
-            let failure = Failure::new(ErrorCode::Ambiguous, format!("`{text}` names more than one video"))
-                .hint("give more characters of the id");
-            Err(candidates
-                .iter()
-                .fold(failure, |failure, video| failure.because(format!("{}  {}", video.id, video.title))))
+            let failure =
+                Failure::new(ErrorCode::Ambiguous, format!("`{text}` names more than one video"))
+                    .hint("give more characters of the id");
+            Err(candidates.iter().fold(failure, |failure, video| {
+                failure.because(format!("{}  {}", video.id, video.title))
+            }))
         }
     }
 }
@@ -92,8 +104,10 @@ pub(crate) fn find_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Fai
 pub(crate) fn find_own_video(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
     let (video, caller) = (find_video(view, text)?, &this_request().caller);
     caller.require(Need::Scope(Scope::Upload))?;
-    let denied =
-        || Failure::new(ErrorCode::Denied, "an uploader changes only what it has uploaded").hint("ask an operator");
+    let denied = || {
+        Failure::new(ErrorCode::Denied, "an uploader changes only what it has uploaded")
+            .hint("ask an operator")
+    };
     caller.may_change(&video.access).then_some(video).ok_or_else(denied)
 }
 
@@ -101,13 +115,27 @@ pub(crate) fn find_own_video(view: &View<'_>, text: &str) -> Result<VideoRecord,
 pub(crate) fn find_own_content(view: &View<'_>, text: &str) -> Result<VideoRecord, Failure> {
     let video = find_own_video(view, text)?;
     let sharing = view.videos_of(video.asset, PAGE_ITEMS_MAX).map_err(internal_error)?;
-    let denied =
-        || Failure::new(ErrorCode::Denied, "a video of another account has the same content").hint("ask an operator");
-    sharing.iter().all(|other| this_request().caller.may_change(&other.access)).then_some(video).ok_or_else(denied)
+    let denied = || {
+        Failure::new(ErrorCode::Denied, "a video of another account has the same content")
+            .hint("ask an operator")
+    };
+    sharing
+        .iter()
+        .all(|other| this_request().caller.may_change(&other.access))
+        .then_some(video)
+        .ok_or_else(denied)
 }
 
 /// Whether a caller may see a video with this content.
-pub(crate) fn may_read_asset(caller: &Caller, view: &View<'_>, asset: AssetId) -> Result<bool, Failure> {
+pub(crate) fn may_read_asset(
+    caller: &Caller,
+    view: &View<'_>,
+    asset: AssetId,
+) -> Result<bool, Failure> {
     Ok(caller.has(Scope::Operate)
-        || view.videos_of(asset, PAGE_ITEMS_MAX).map_err(internal_error)?.iter().any(|video| caller.may_see(video)))
+        || view
+            .videos_of(asset, PAGE_ITEMS_MAX)
+            .map_err(internal_error)?
+            .iter()
+            .any(|video| caller.may_see(video)))
 }

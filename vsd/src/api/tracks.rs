@@ -44,7 +44,9 @@ impl Services {
             let name = sidecar_track(&asset, &sidecar)?.name;
             if asset.tracks.iter().any(|track| track.name == name) {
                 let hint = format!("remove it first: `vsctl track rm {} {name}`", request.video);
-                return Err(Failure::new(ErrorCode::Conflict, format!("the video has a {name}")).hint(hint));
+                return Err(
+                    Failure::new(ErrorCode::Conflict, format!("the video has a {name}")).hint(hint)
+                );
             }
             check_not_encoding(&asset)?;
             if !request.dry_run {
@@ -53,19 +55,28 @@ impl Services {
             }
             return Ok(v1::AddTrackResponse { tracks: vec![name], job: None });
         }
-        let presentation =
-            Presentation::load(&state.view(), &asset).map_err(internal_error)?.ok_or_else(not_indexed)?;
+        let presentation = Presentation::load(&state.view(), &asset)
+            .map_err(internal_error)?
+            .ok_or_else(not_indexed)?;
         let tracks = missing_renditions(&presentation, Rendition::parse_list(&request.renditions)?);
         if tracks.is_empty() || request.dry_run {
             return Ok(v1::AddTrackResponse { tracks, job: None });
         }
         if addrs_with_role(&self.meta.cluster_state(), Role::Worker).is_empty() {
             let hint = "add it to node.roles of one node, and restart that node";
-            return Err(Failure::new(ErrorCode::Conflict, "no node with the role `worker` is up").hint(hint));
+            return Err(Failure::new(ErrorCode::Conflict, "no node with the role `worker` is up")
+                .hint(hint));
         }
-        let command = Command::EncodeRequest { asset: asset.id, renditions: tracks.clone(), is_automatic: false };
+        let command = Command::EncodeRequest {
+            asset: asset.id,
+            renditions: tracks.clone(),
+            is_automatic: false,
+        };
         let opened = self.meta.propose_for(origin, command).await?.into_result()?;
-        Ok(v1::AddTrackResponse { tracks, job: if let Response::Job { id, .. } = opened { Some(id.0) } else { None } })
+        Ok(v1::AddTrackResponse {
+            tracks,
+            job: if let Response::Job { id, .. } = opened { Some(id.0) } else { None },
+        })
     }
 
     pub(super) async fn track_remove(
@@ -94,21 +105,25 @@ impl Services {
 
 fn ready_asset(view: &View<'_>, name: &str) -> Result<AssetRecord, Failure> {
     let video = find_own_content(view, name)?;
-    let asset =
-        Some(asset_of(view, &video)?).filter(|asset| asset.status == IngestStatus::Ready && video.trashed.is_none());
+    let asset = Some(asset_of(view, &video)?)
+        .filter(|asset| asset.status == IngestStatus::Ready && video.trashed.is_none());
     asset.ok_or_else(|| {
-        Failure::new(ErrorCode::Conflict, "the video is not ready").hint(format!("vsctl show {}", video.id))
+        Failure::new(ErrorCode::Conflict, "the video is not ready")
+            .hint(format!("vsctl show {}", video.id))
     })
 }
 
 fn check_not_encoding(asset: &AssetRecord) -> Result<(), Failure> {
     let Some(job) = asset.pending.and_then(|pending| pending.lease?.job) else { return Ok(()) };
-    Err(Failure::new(ErrorCode::Conflict, "a rendition of the video is being made")
-        .hint(format!("wait for it with `vsctl job watch {job}`, or stop it with `vsctl job pause {job}`")))
+    Err(Failure::new(ErrorCode::Conflict, "a rendition of the video is being made").hint(format!(
+        "wait for it with `vsctl job watch {job}`, or stop it with `vsctl job pause {job}`"
+    )))
 }
 
 pub(crate) fn not_indexed() -> Failure {
     Failure::new(ErrorCode::Conflict, "the video is not indexed yet")
-        .because("videos of earlier releases are indexed in the background, once all nodes are upgraded")
+        .because(
+            "videos of earlier releases are indexed in the background, once all nodes are upgraded",
+        )
         .hint("see whether they are: `vsctl status`")
 }

@@ -18,7 +18,8 @@ use vs_wire::{
 use vsd_core::meta::{
     Command, View,
     table::{
-        self, AssetRecord, ClientId, IngestStatus, ListPosition, SettingName, SourceInfo, SourceStream, VideoRecord,
+        self, AssetRecord, ClientId, IngestStatus, ListPosition, SettingName, SourceInfo,
+        SourceStream, VideoRecord,
     },
 };
 
@@ -30,7 +31,10 @@ use super::{
 use crate::{
     caller::this_request,
     meta::{CommandOrigin, StateRead},
-    rpc::{check_limit, command_origin, duration_ms, internal_error, page_start, previous_response, reply, status},
+    rpc::{
+        check_limit, command_origin, duration_ms, internal_error, page_start, previous_response,
+        reply, status,
+    },
     upload::sessions::to_wall_ms,
 };
 
@@ -49,7 +53,10 @@ impl Cursor {
     /// A list goes on in the order in which it began.
     fn new(view: &View<'_>, request: &v1::ListVideosRequest) -> Result<Self, Failure> {
         let token = &request.page_token;
-        if token.is_empty() && request.newest_first && view.upgrade().map_err(internal_error)?.has_age_index() {
+        if token.is_empty()
+            && request.newest_first
+            && view.upgrade().map_err(internal_error)?.has_age_index()
+        {
             return Ok(Self::ByAge(None));
         }
         page_start(token).map(Self::ById).or_else(|_| page_start(token).map(Self::ByAge))
@@ -80,25 +87,40 @@ impl Cursor {
 }
 
 impl Services {
-    async fn list(&self, request: v1::ListVideosRequest) -> Result<v1::ListVideosResponse, Failure> {
+    async fn list(
+        &self,
+        request: v1::ListVideosRequest,
+    ) -> Result<v1::ListVideosResponse, Failure> {
         let (limit, caller) = (check_limit(request.limit)?, &this_request().caller);
         if request.words.len() > WORDS_MAX {
-            return Err(Failure::new(ErrorCode::Invalid, format!("a search has at most {WORDS_MAX} words and tags")));
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("a search has at most {WORDS_MAX} words and tags"),
+            ));
         }
         let statuses: BTreeSet<_> = request.statuses().collect();
         let (state, age_ms) = self.state(request.consistency()).await?;
         let mut cursor = Cursor::new(&state.view(), &request)?;
-        let is_listed =
-            |status| if statuses.is_empty() { status != VideoStatus::Trashed } else { statuses.contains(&status) };
+        let is_listed = |status| {
+            if statuses.is_empty() {
+                status != VideoStatus::Trashed
+            } else {
+                statuses.contains(&status)
+            }
+        };
         // one more than is listed tells whether there is another page
         let (state, mut found) = match cursor {
             Cursor::ByAge(after) if !request.words.is_empty() || !statuses.is_empty() => {
                 let (state, catalog) = self.meta.catalog().await?;
                 let only_trash = statuses.iter().eq([&VideoStatus::Trashed]);
-                let found = catalog.search(&request.words, after).filter(|(_, video)| match video.trashed_at {
+                let found = catalog.search(&request.words, after).filter(|(_, video)| match video
+                    .trashed_at
+                {
                     Some(_) => is_listed(VideoStatus::Trashed),
                     None if only_trash => false,
-                    None => catalog.asset(video.asset).is_some_and(|asset| is_listed(video_status(&asset.status))),
+                    None => catalog
+                        .asset(video.asset)
+                        .is_some_and(|asset| is_listed(video_status(&asset.status))),
                 });
                 let records = found.filter_map(|(id, _)| state.view().video(id).transpose());
                 let records = records
@@ -134,7 +156,9 @@ impl Services {
                     continue;
                 }
                 bytes += video.encoded_len();
-                if answer.items.len() == limit || (bytes > PAGE_BYTES_MAX && !answer.items.is_empty()) {
+                if answer.items.len() == limit
+                    || (bytes > PAGE_BYTES_MAX && !answer.items.is_empty())
+                {
                     answer.next_page_token = before.token();
                     return Ok(answer);
                 }
@@ -187,11 +211,19 @@ impl Services {
             let keep = view.setting(SettingName::TrashKeep).map_err(internal_error)?;
             purge_at_ms = to_wall_ms(view, trashed.at.plus_ms(keep))?;
         }
-        let room = self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
-        let tracks =
-            asset.tracks.iter().filter(|track| !matches!(track.kind, TrackKind::Original | TrackKind::Poster)).count();
-        let picture =
-            asset.tracks.iter().find(|track| track.kind == TrackKind::Video).map(Track::picture).unwrap_or_default();
+        let room =
+            self.meta.layouts().width(view, asset.placement_epoch).map_err(internal_error)?;
+        let tracks = asset
+            .tracks
+            .iter()
+            .filter(|track| !matches!(track.kind, TrackKind::Original | TrackKind::Poster))
+            .count();
+        let picture = asset
+            .tracks
+            .iter()
+            .find(|track| track.kind == TrackKind::Video)
+            .map(Track::picture)
+            .unwrap_or_default();
         let name_of = |account| Some(view.account(account).ok()??.name);
         let video = v1::Video {
             id: record.id.to_string(),
@@ -208,7 +240,11 @@ impl Services {
             purge_at_ms,
             note,
             description: record.description.clone(),
-            tags: record.tags.iter().map(|(key, value)| v1::Tag { key: key.clone(), value: value.clone() }).collect(),
+            tags: record
+                .tags
+                .iter()
+                .map(|(key, value)| v1::Tag { key: key.clone(), value: value.clone() })
+                .collect(),
             file_name: record.file_name.clone(),
             revision: record.revision,
             damaged: asset.damaged,
@@ -226,7 +262,11 @@ impl Services {
     }
 
     /// The same, with what purging it frees.
-    fn describe_changed(&self, view: &View<'_>, record: &VideoRecord) -> Result<v1::Video, Failure> {
+    fn describe_changed(
+        &self,
+        view: &View<'_>,
+        record: &VideoRecord,
+    ) -> Result<v1::Video, Failure> {
         let (video, _) = self.describe(view, record, &self.policy_context(view)?)?;
         let is_shared = view.videos_of(record.asset, 2).map_err(internal_error)?.len() > 1;
         let bytes = if is_shared { 0 } else { video.physical_bytes };
@@ -234,13 +274,21 @@ impl Services {
         Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
     }
 
-    async fn edit(&self, origin: CommandOrigin, request: v1::EditVideoRequest) -> Result<v1::Video, Failure> {
+    async fn edit(
+        &self,
+        origin: CommandOrigin,
+        request: v1::EditVideoRequest,
+    ) -> Result<v1::Video, Failure> {
         let edit = |video| Command::VideoEdit {
             video,
             expected_revision: Some(request.if_revision).filter(|revision| *revision > 0),
             title: request.title,
             description: request.description,
-            tags_set: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect::<BTreeMap<_, _>>(),
+            tags_set: request
+                .set_tags
+                .into_iter()
+                .map(|tag| (tag.key, tag.value))
+                .collect::<BTreeMap<_, _>>(),
             tags_unset: request.unset_tags.into_iter().collect(),
         };
         self.change(origin, &request.video, edit, request.dry_run).await
@@ -260,18 +308,24 @@ impl Services {
             Some(response) => (response, None),
             None => {
                 let record = find_own_video(&state.view(), text)?;
-                let (describe, command) = (|| self.describe_changed(&state.view(), &record), command(record.id));
+                let (describe, command) =
+                    (|| self.describe_changed(&state.view(), &record), command(record.id));
                 if dry_run {
                     return describe();
                 }
-                let before = matches!(command, Command::VideoPurge { .. }).then(describe).transpose()?;
+                let before =
+                    matches!(command, Command::VideoPurge { .. }).then(describe).transpose()?;
                 (self.meta.propose_for(origin, command).await?, before)
             }
         };
         self.changed_video(response, before).await
     }
 
-    async fn changed_video(&self, response: table::Response, before: Option<v1::Video>) -> Result<v1::Video, Failure> {
+    async fn changed_video(
+        &self,
+        response: table::Response,
+        before: Option<v1::Video>,
+    ) -> Result<v1::Video, Failure> {
         let (video, revision) = match (response.into_result()?, before) {
             (table::Response::Video { video, revision, .. }, _) => (video, revision),
             // it is gone
@@ -308,14 +362,24 @@ impl Services {
         let view = state.view();
         let record = find_video(&view, &request.video)?;
         let (video, asset) = self.describe(&view, &record, &self.policy_context(&view)?)?;
-        let layouts = self.meta.layouts().for_reader(&view, asset.placement_epoch).map_err(internal_error)?;
+        let layouts =
+            self.meta.layouts().for_reader(&view, asset.placement_epoch).map_err(internal_error)?;
         Ok(v1::Manifest {
             asset: asset.id.0,
             version: asset.version.0,
             scheme: Some(scheme_to_wire(asset.scheme)),
             since: asset.placement_epoch.0,
-            tracks: asset.tracks.iter().filter(|track| track.kind != TrackKind::Poster).map(Into::into).collect(),
-            poster: asset.tracks.iter().find(|track| track.kind == TrackKind::Poster).map(Into::into),
+            tracks: asset
+                .tracks
+                .iter()
+                .filter(|track| track.kind != TrackKind::Poster)
+                .map(Into::into)
+                .collect(),
+            poster: asset
+                .tracks
+                .iter()
+                .find(|track| track.kind == TrackKind::Poster)
+                .map(Into::into),
             layouts: layouts.iter().map(|layout| v1::Layout::from(&**layout)).collect(),
             nodes: self.node_infos(&view)?,
             video: Some(video),
@@ -331,49 +395,76 @@ impl Services {
             None => Self::part_in(&self.meta.read().await?, request)?,
         };
         part.ok_or_else(|| {
-            Failure::new(ErrorCode::NotFound, format!("no part {} of track {}", request.no, request.track))
+            Failure::new(
+                ErrorCode::NotFound,
+                format!("no part {} of track {}", request.no, request.track),
+            )
         })
     }
 
-    fn part_in(state: &StateRead, request: &v1::GetPartRequest) -> Result<Option<Vec<u8>>, Failure> {
-        let (asset, version, ballot) = (AssetId(request.asset), Version(request.version), Ballot(request.ballot));
+    fn part_in(
+        state: &StateRead,
+        request: &v1::GetPartRequest,
+    ) -> Result<Option<Vec<u8>>, Failure> {
+        let (asset, version, ballot) =
+            (AssetId(request.asset), Version(request.version), Ballot(request.ballot));
         if !may_read_asset(&this_request().caller, &state.view(), asset)? {
             return Ok(None);
         }
-        state.view().part(asset, version, ballot, &request.track, request.no).map_err(internal_error)
+        state
+            .view()
+            .part(asset, version, ballot, &request.track, request.no)
+            .map_err(internal_error)
     }
 
-    async fn fragments(&self, request: v1::GetFragmentsRequest) -> Result<v1::GetFragmentsResponse, Failure> {
+    async fn fragments(
+        &self,
+        request: v1::GetFragmentsRequest,
+    ) -> Result<v1::GetFragmentsResponse, Failure> {
         let (state, asset) = (self.meta.read().await?, AssetId(request.asset));
         let may_read = may_read_asset(&this_request().caller, &state.view(), asset)?;
         let head = state.view().head(asset).map_err(internal_error)?.filter(|_| may_read);
-        let track = head.into_iter().flat_map(|head| head.tracks).find(|track| track.name == request.track);
+        let track =
+            head.into_iter().flat_map(|head| head.tracks).find(|track| track.name == request.track);
         let page = track
             .map(|track| state.view().index_page(asset, &track, request.page))
             .transpose()
             .map_err(internal_error)?;
         let what = format!("no page {} in the index of track {}", request.page, request.track);
-        let page = page.flatten().ok_or_else(|| Failure { code: ErrorCode::NotFound, what, ..not_indexed() })?;
-        let fragments = (page.no * PAGE_SEGMENTS..).zip(&page.segments).flat_map(|(segment, fragments)| {
-            fragments.iter().map(move |at| v1::Fragment {
-                segment,
-                offset: at.offset,
-                time_us: at.time_us,
-                start: at.start.as_str().to_owned(),
-            })
-        });
+        let page = page.flatten().ok_or_else(|| Failure {
+            code: ErrorCode::NotFound,
+            what,
+            ..not_indexed()
+        })?;
+        let fragments =
+            (page.no * PAGE_SEGMENTS..).zip(&page.segments).flat_map(|(segment, fragments)| {
+                fragments.iter().map(move |at| v1::Fragment {
+                    segment,
+                    offset: at.offset,
+                    time_us: at.time_us,
+                    start: at.start.as_str().to_owned(),
+                })
+            });
         Ok(v1::GetFragmentsResponse { fragments: fragments.collect() })
     }
 
-    async fn open_session(&self, request: v1::OpenClientRequest) -> Result<v1::OpenClientResponse, Failure> {
+    async fn open_session(
+        &self,
+        request: v1::OpenClientRequest,
+    ) -> Result<v1::OpenClientResponse, Failure> {
         let client = client_id(&request.client)?;
         match self.meta.propose(Command::ClientOpen { client }).await?.into_result()? {
             table::Response::Client { seq } => Ok(v1::OpenClientResponse { seq }),
-            other => Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}"))),
+            other => {
+                Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}")))
+            }
         }
     }
 
-    async fn close_session(&self, request: v1::CloseClientRequest) -> Result<v1::CloseClientResponse, Failure> {
+    async fn close_session(
+        &self,
+        request: v1::CloseClientRequest,
+    ) -> Result<v1::CloseClientResponse, Failure> {
         let client = client_id(&request.client)?;
         self.meta.propose(Command::ClientClose { client }).await?.into_result()?;
         Ok(v1::CloseClientResponse {})
@@ -381,7 +472,9 @@ impl Services {
 }
 
 fn client_id(text: &str) -> Result<ClientId, Failure> {
-    text.parse().map(ClientId).map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{text}` is not a UUID")))
+    text.parse()
+        .map(ClientId)
+        .map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{text}` is not a UUID")))
 }
 
 fn source_to_wire(source: &SourceInfo, bytes: u64) -> v1::Source {
@@ -413,30 +506,48 @@ impl MetaService for Services {
         reply(self.list(request.into_inner()).await)
     }
 
-    async fn get_video(&self, request: Request<v1::GetVideoRequest>) -> Result<Response<v1::VideoDetail>, Status> {
+    async fn get_video(
+        &self,
+        request: Request<v1::GetVideoRequest>,
+    ) -> Result<Response<v1::VideoDetail>, Status> {
         reply(self.detail(request.into_inner()).await)
     }
 
-    async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Result<Response<v1::Video>, Status> {
+    async fn edit_video(
+        &self,
+        request: Request<v1::EditVideoRequest>,
+    ) -> Result<Response<v1::Video>, Status> {
         let origin = command_origin(&request)?;
         reply(self.edit(origin, request.into_inner()).await)
     }
 
-    async fn trash_video(&self, request: Request<v1::VideoRef>) -> Result<Response<v1::Video>, Status> {
+    async fn trash_video(
+        &self,
+        request: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::Video>, Status> {
         self.change_by_ref(request, |video| Command::VideoTrash { video }).await
     }
 
-    async fn restore_video(&self, request: Request<v1::VideoRef>) -> Result<Response<v1::Video>, Status> {
+    async fn restore_video(
+        &self,
+        request: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::Video>, Status> {
         self.change_by_ref(request, |video| Command::VideoRestore { video }).await
     }
 
-    async fn purge_video(&self, request: Request<v1::VideoRef>) -> Result<Response<v1::Video>, Status> {
+    async fn purge_video(
+        &self,
+        request: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::Video>, Status> {
         let state = self.meta.read().await.map_err(|error| status(error.into()))?;
         check_named_for_purge(&state.view(), &request.get_ref().video).map_err(status)?;
         self.change_by_ref(request, |video| Command::VideoPurge { video }).await
     }
 
-    async fn add_track(&self, request: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+    async fn add_track(
+        &self,
+        request: Request<v1::AddTrackRequest>,
+    ) -> Result<Response<v1::AddTrackResponse>, Status> {
         let origin = command_origin(&request)?;
         reply(self.track_add(origin, request.into_inner()).await)
     }
@@ -449,11 +560,17 @@ impl MetaService for Services {
         reply(self.track_remove(origin, request.into_inner()).await)
     }
 
-    async fn get_manifest(&self, request: Request<v1::GetManifestRequest>) -> Result<Response<v1::Manifest>, Status> {
+    async fn get_manifest(
+        &self,
+        request: Request<v1::GetManifestRequest>,
+    ) -> Result<Response<v1::Manifest>, Status> {
         reply(self.manifest(request.into_inner()).await)
     }
 
-    async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Result<Response<v1::GetPartResponse>, Status> {
+    async fn get_part(
+        &self,
+        request: Request<v1::GetPartRequest>,
+    ) -> Result<Response<v1::GetPartResponse>, Status> {
         let part = self.part(&request.into_inner()).await.map_err(status)?;
         Ok(Response::new(v1::GetPartResponse { part }))
     }
@@ -506,7 +623,8 @@ impl MetaService for Services {
 fn check_named_for_purge(view: &View<'_>, text: &str) -> Result<(), Failure> {
     match find_video(view, text) {
         Ok(video)
-            if video.trashed.is_none() && view.videos_with_id_or_title(text).map_err(internal_error)?.is_empty() =>
+            if video.trashed.is_none()
+                && view.videos_with_id_or_title(text).map_err(internal_error)?.is_empty() =>
         {
             Err(Failure::new(ErrorCode::NotFound, format!("no video has the id or title `{text}`"))
                 .because(format!("it may mean {}, which is not in the trash", video.title))

@@ -41,7 +41,9 @@ impl ViewCounter {
         let (counted, was_counted) = oneshot::channel();
         let busy = |_| Failure::new(ErrorCode::Busy, "too many views are being counted");
         self.0.try_send((video, counted)).map_err(busy)?;
-        was_counted.await.unwrap_or_else(|_| Err(Failure::new(ErrorCode::Busy, "this node is stopping")))
+        was_counted
+            .await
+            .unwrap_or_else(|_| Err(Failure::new(ErrorCode::Busy, "this node is stopping")))
     }
 }
 
@@ -68,7 +70,9 @@ async fn gather(
     let until = Instant::now() + GATHER;
     let videos_max = usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX);
     while counts.len() < videos_max && waiting.len() < WAITING_MAX {
-        let Ok(Some((video, counted))) = tokio::time::timeout_at(until, views.recv()).await else { break };
+        let Ok(Some((video, counted))) = tokio::time::timeout_at(until, views.recv()).await else {
+            break;
+        };
         *counts.entry(video).or_default() += 1;
         waiting.push(counted);
     }
@@ -76,8 +80,13 @@ async fn gather(
 }
 
 impl ViewCounter {
-    pub(crate) async fn record_view(&self, request: v1::CountViewRequest) -> Result<v1::CountViewResponse, Failure> {
-        let unknown = |_| Failure::new(ErrorCode::Invalid, format!("`{}` is not a video's id", request.video));
+    pub(crate) async fn record_view(
+        &self,
+        request: v1::CountViewRequest,
+    ) -> Result<v1::CountViewResponse, Failure> {
+        let unknown = |_| {
+            Failure::new(ErrorCode::Invalid, format!("`{}` is not a video's id", request.video))
+        };
         self.count(request.video.parse().map_err(unknown)?).await?;
         Ok(v1::CountViewResponse {})
     }

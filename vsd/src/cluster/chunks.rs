@@ -64,7 +64,12 @@ impl ChunkQueryClient {
     }
 
     /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without an answer.
-    pub(crate) async fn query_chunks(&self, query: ChunkQuery, addr: &str, hashes: &[ChunkHash]) -> Vec<ReplicaState> {
+    pub(crate) async fn query_chunks(
+        &self,
+        query: ChunkQuery,
+        addr: &str,
+        hashes: &[ChunkHash],
+    ) -> Vec<ReplicaState> {
         let batch_max = if query.verify_data { READ_BATCH_MAX } else { LOOKUP_BATCH_MAX };
         let mut statuses = Vec::with_capacity(hashes.len());
         for some in hashes.chunks(batch_max) {
@@ -84,12 +89,21 @@ impl ChunkQueryClient {
         statuses
     }
 
-    async fn send_query(&self, query: ChunkQuery, addr: &str, hashes: &[ChunkHash]) -> Result<Vec<u8>, String> {
+    async fn send_query(
+        &self,
+        query: ChunkQuery,
+        addr: &str,
+        hashes: &[ChunkHash],
+    ) -> Result<Vec<u8>, String> {
         let ChunkQuery { node, asset, log_index: index, verify_data: deep } = query;
         let client = self.client(addr).await?;
         let many = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
         let hashes = hashes.iter().flat_map(|hash| hash.0).collect();
-        let deadline = if deep { self.lookup_timeout + CHUNK_READ_TIMEOUT * many } else { self.lookup_timeout };
+        let deadline = if deep {
+            self.lookup_timeout + CHUNK_READ_TIMEOUT * many
+        } else {
+            self.lookup_timeout
+        };
         let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep };
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {
@@ -173,12 +187,21 @@ impl ChunkSender {
         deadline: Duration,
     ) -> Result<(), ChunkError> {
         let Some(addr) = self.node_addr(node) else {
-            return Err(ChunkError::Unavailable { addr: node.to_string(), why: "has no known address".to_owned() });
+            return Err(ChunkError::Unavailable {
+                addr: node.to_string(),
+                why: "has no known address".to_owned(),
+            });
         };
         self.counts.puts.fetch_add(1, Relaxed);
-        let step = |detail| v1::Step { peer: Some(node.0), chunk: hash.to_string(), detail, ..v1::Step::default() };
+        let step = |detail| v1::Step {
+            peer: Some(node.0),
+            chunk: hash.to_string(),
+            detail,
+            ..v1::Step::default()
+        };
         steps::record("put", || step(format!("{} bytes", bytes.len())));
-        let put = self.client.put(&addr, PutHeaders { node, index }, asset, hash, bytes, deadline).await;
+        let put =
+            self.client.put(&addr, PutHeaders { node, index }, asset, hash, bytes, deadline).await;
         put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
         steps::record("durable", || step(String::new()));
         self.counts.acks.fetch_add(1, Relaxed);
@@ -200,8 +223,16 @@ impl ChunkSender {
 
     /// The counts, with `work` in their names.
     pub(crate) fn metrics(&self, work: &str, to: &mut Metrics) {
-        to.total(&format!("{work}_puts_total"), "PUTs of chunks sent to nodes.", self.counts.puts.load(Relaxed));
-        to.total(&format!("{work}_acks_total"), "Those that were answered as durable.", self.counts.acks.load(Relaxed));
+        to.total(
+            &format!("{work}_puts_total"),
+            "PUTs of chunks sent to nodes.",
+            self.counts.puts.load(Relaxed),
+        );
+        to.total(
+            &format!("{work}_acks_total"),
+            "Those that were answered as durable.",
+            self.counts.acks.load(Relaxed),
+        );
         let moved = self.counts.moved.lock().unwrap_or_else(PoisonError::into_inner).clone();
         to.by(
             "kind",
@@ -209,6 +240,11 @@ impl ChunkSender {
             "Copies written where they were not.",
             moved.iter().map(|(kind, sums)| (kind, sums.0)),
         );
-        to.by("kind", "moved_bytes_total", "Bytes of those copies.", moved.iter().map(|(kind, sums)| (kind, sums.1)));
+        to.by(
+            "kind",
+            "moved_bytes_total",
+            "Bytes of those copies.",
+            moved.iter().map(|(kind, sums)| (kind, sums.1)),
+        );
     }
 }

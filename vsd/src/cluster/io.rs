@@ -18,7 +18,10 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    cluster::{ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent, Unavailable},
+    cluster::{
+        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent,
+        Unavailable,
+    },
     meta::{
         Command, LayoutCache, TableError, View,
         table::{LeaderTerm, Response},
@@ -44,7 +47,13 @@ pub(crate) struct DaemonHost {
 
 impl DaemonHost {
     pub(crate) fn new(meta: Meta, chunks: ChunkClient, sender: ChunkSender) -> Self {
-        Self { meta, chunks, sender, chunk_queries: ChunkQueryClient::default(), began: Instant::now() }
+        Self {
+            meta,
+            chunks,
+            sender,
+            chunk_queries: ChunkQueryClient::default(),
+            began: Instant::now(),
+        }
     }
 }
 
@@ -65,7 +74,12 @@ impl From<MetaError> for Unavailable {
 }
 
 impl ChunkSource for DaemonHost {
-    async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
+    async fn get(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> Result<Bytes, FetchError> {
         match self.sender.node_addr(node) {
             Some(addr) => gather::fetch_chunk(&self.chunks, &addr, asset, chunk).await,
             None => Err(FetchError::Unavailable(format!("{node} is no longer in the cluster"))),
@@ -78,7 +92,10 @@ impl ChunkSource for DaemonHost {
         }
     }
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         tokio::task::spawn_blocking(work).await.ok()
     }
 }
@@ -153,9 +170,9 @@ impl NodeHost for DaemonHost {
         let put = self.sender.put(node, asset, chunk, bytes, index, within).await;
         put.map_err(|error| match error {
             ChunkError::Full { .. } => PutError::Full(error.to_string()),
-            ChunkError::Absent { .. } | ChunkError::Corrupt { .. } | ChunkError::Unavailable { .. } => {
-                PutError::Failed(error.to_string())
-            }
+            ChunkError::Absent { .. }
+            | ChunkError::Corrupt { .. }
+            | ChunkError::Unavailable { .. } => PutError::Failed(error.to_string()),
         })
     }
 
@@ -165,11 +182,15 @@ impl NodeHost for DaemonHost {
 
     fn on_event(&self, event: RepairEvent<'_>) {
         match event {
-            RepairEvent::Copied { purpose, bytes, .. } => self.sender.record_copy(purpose.as_str(), bytes.into()),
+            RepairEvent::Copied { purpose, bytes, .. } => {
+                self.sender.record_copy(purpose.as_str(), bytes.into())
+            }
             RepairEvent::TaskFailed { asset, failure } => {
                 tracing::debug!(%asset, %failure, "repair task failed; will retry")
             }
-            RepairEvent::PassFailed(error) => tracing::debug!(%error, "replica scan failed; will retry"),
+            RepairEvent::PassFailed(error) => {
+                tracing::debug!(%error, "replica scan failed; will retry")
+            }
             RepairEvent::PlacementCommitted { asset, epoch } => {
                 tracing::info!(%asset, %epoch, "all replicas of the asset are placed")
             }
@@ -177,7 +198,8 @@ impl NodeHost for DaemonHost {
                 tracing::debug!(%asset, %refused, "placement not recorded")
             }
             RepairEvent::AssetDamaged(asset) => {
-                let videos = self.meta.stale().state.view().videos_of(asset, u32::MAX).unwrap_or_default();
+                let videos =
+                    self.meta.stale().state.view().videos_of(asset, u32::MAX).unwrap_or_default();
                 for video in videos {
                     let advice = "no node has some of its chunks; `vsctl status` says what to try";
                     tracing::error!(%asset, video = %video.id, title = ?video.title, "video damaged: {advice}");
@@ -188,16 +210,24 @@ impl NodeHost for DaemonHost {
                 tracing::debug!(%asset, %refused, "damage not recorded");
             }
             RepairEvent::JobRefused(refused) => tracing::debug!(%refused, "job not recorded"),
-            RepairEvent::Migrated { asset, scheme } => tracing::info!(%asset, %scheme, "redundancy scheme changed"),
+            RepairEvent::Migrated { asset, scheme } => {
+                tracing::info!(%asset, %scheme, "redundancy scheme changed")
+            }
             RepairEvent::MigrationFailed(failure) => {
                 tracing::warn!(%failure, "redundancy migration failed; will retry")
             }
-            RepairEvent::MigrationScanFailed(error) => tracing::debug!(%error, "redundancy scan failed; will retry"),
+            RepairEvent::MigrationScanFailed(error) => {
+                tracing::debug!(%error, "redundancy scan failed; will retry")
+            }
             RepairEvent::NodeJobRefused { job, refused } => {
                 tracing::debug!(%job, %refused, "job step refused")
             }
-            RepairEvent::NodeJobsFailed(error) => tracing::debug!(%error, "node jobs failed; will retry"),
-            RepairEvent::UploadStepRetried(failure) => tracing::debug!(%failure, "upload step failed; will retry"),
+            RepairEvent::NodeJobsFailed(error) => {
+                tracing::debug!(%error, "node jobs failed; will retry")
+            }
+            RepairEvent::UploadStepRetried(failure) => {
+                tracing::debug!(%failure, "upload step failed; will retry")
+            }
         }
     }
 }

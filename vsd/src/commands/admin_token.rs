@@ -24,16 +24,21 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
     let identity = data_dir::load_member_identity(&config.node.data_dir)?;
     let tls = NodeTls::load(&config, identity.node)?;
     let authority = tls.authority().ok_or_else(|| {
-        Failure::new(ErrorCode::Conflict, "this library has no accounts").hint("vsctl cluster secure")
+        Failure::new(ErrorCode::Conflict, "this library has no accounts")
+            .hint("vsctl cluster secure")
     })?;
     tls.credentials(authority).install();
     let token = Token { cluster: identity.cluster, authority, secret: Secret(rand::random()) };
     let client = Client::connect(&[config.node.local_addr().to_string()], TIMEOUT).await;
-    let client =
-        client.map_err(|failure| failure.hint("start the node first, and name its address with `--listen`"))?;
+    let client = client.map_err(|failure| {
+        failure.hint("start the node first, and name its address with `--listen`")
+    })?;
     call(
         TIMEOUT,
-        client.access().secure(v1::SecureRequest { secret_sha256: token.secret.hash().0.to_vec(), prepare: true }),
+        client.access().secure(v1::SecureRequest {
+            secret_sha256: token.secret.hash().0.to_vec(),
+            prepare: true,
+        }),
     )
     .await?;
     restrict_stdout();

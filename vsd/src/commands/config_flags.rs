@@ -57,22 +57,33 @@ pub(crate) struct ConfigFlags {
 impl ConfigFlags {
     pub(crate) fn load(&self) -> Result<Config, Failure> {
         let mut overrides = self.set.clone();
-        let mut flag = |key: &str, value: Option<String>| overrides.extend(value.map(|value| (key.to_owned(), value)));
+        let mut flag = |key: &str, value: Option<String>| {
+            overrides.extend(value.map(|value| (key.to_owned(), value)))
+        };
         flag("node.roles", (!self.roles.is_empty()).then(|| self.roles.join(",")));
         flag("node.data_dir", self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned()));
-        flag("node.token_file", self.token_file.as_ref().map(|file| file.to_string_lossy().into_owned()));
+        flag(
+            "node.token_file",
+            self.token_file.as_ref().map(|file| file.to_string_lossy().into_owned()),
+        );
         flag("node.listen", self.listen.map(|addr| addr.to_string()));
         flag("node.advertise", self.advertise.clone());
         flag("node.zone", self.zone.clone());
         flag("node.insecure", self.insecure.then(|| "true".to_owned()));
-        load_config(&ConfigSources { file: self.config.clone(), environment: environment(), overrides })
+        load_config(&ConfigSources {
+            file: self.config.clone(),
+            environment: environment(),
+            overrides,
+        })
     }
 }
 
 /// Loads the configuration. From then on the commands in hints name the same node.
 pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     let config = Config::load(sources)?;
-    let absolute = |path: &Path| shell_quote_path(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
+    let absolute = |path: &Path| {
+        shell_quote_path(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()))
+    };
     let given = sources.overrides.iter().map(|(key, value)| match key.as_str() {
         "node.data_dir" => ("--data-dir", absolute(&config.node.data_dir)),
         "node.listen" => ("--listen", shell_quote(value)),
@@ -80,8 +91,11 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     });
     let mut target = HintTarget::default();
     for (flag, value) in sources.file.iter().map(|file| ("--config", absolute(file))).chain(given) {
-        let stopped = STOPPED_NODE_COMMANDS.into_iter().filter(|_| matches!(flag, "--config" | "--data-dir"));
-        target.flags.extend(NODE_COMMANDS.into_iter().chain(stopped).map(|command| (command, flag, value.clone())));
+        let stopped =
+            STOPPED_NODE_COMMANDS.into_iter().filter(|_| matches!(flag, "--config" | "--data-dir"));
+        target.flags.extend(
+            NODE_COMMANDS.into_iter().chain(stopped).map(|command| (command, flag, value.clone())),
+        );
     }
     if config.node.listen != NodeConfig::default().listen {
         target.flags.push(("vsctl", "--endpoint", shell_quote(&config.node.advertised_addr())));

@@ -35,8 +35,11 @@ impl FileOwner {
                 .hint(format!("sudo useradd --system {name}"))
         })?;
         if !geteuid().is_root() && geteuid() != user.uid {
-            return Err(Failure::new(ErrorCode::Denied, format!("only root can give files to {name}"))
-                .hint(format!("sudo vsd init --user {name}")));
+            return Err(Failure::new(
+                ErrorCode::Denied,
+                format!("only root can give files to {name}"),
+            )
+            .hint(format!("sudo vsd init --user {name}")));
         }
         Ok(Self::new(config, user.uid.as_raw(), user.gid.as_raw()))
     }
@@ -68,12 +71,20 @@ impl Drop for FileOwner {
         if !self.data_dir.join("node.toml").exists() {
             return;
         }
-        let chunk_dirs =
-            self.chunk_dirs.iter().filter(|dir| dir.join("dir.toml").exists() || entries(dir).count() == 0);
-        let markers = Some(&self.marker_dir).filter(|dir| entries(dir).all(|file| NodeMarker::read(&file).is_some()));
+        let chunk_dirs = self
+            .chunk_dirs
+            .iter()
+            .filter(|dir| dir.join("dir.toml").exists() || entries(dir).count() == 0);
+        let markers = Some(&self.marker_dir)
+            .filter(|dir| entries(dir).all(|file| NodeMarker::read(&file).is_some()));
         for dir in chunk_dirs.chain(markers).chain([&self.data_dir]).flat_map(fs::canonicalize) {
             if let Err(error) = self.give(&dir) {
-                eprintln!("warning: {error}; run `chown -R {}:{} {}`", self.uid, self.gid, dir.display());
+                eprintln!(
+                    "warning: {error}; run `chown -R {}:{} {}`",
+                    self.uid,
+                    self.gid,
+                    dir.display()
+                );
             }
         }
     }

@@ -19,12 +19,15 @@ pub(crate) fn main(flags: &ConfigFlags) -> Result<Exit, Failure> {
     let ask = || {
         let (mut stream, mut answer) = (TcpStream::connect_timeout(&addr, TIMEOUT)?, String::new());
         stream.set_read_timeout(Some(TIMEOUT))?;
-        stream.write_all(b"GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
+        stream
+            .write_all(b"GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
         stream.take(ANSWER_BYTES_MAX).read_to_string(&mut answer).map(|_| answer)
     };
     // Docker takes only 0 and 1
     let why = match ask() {
-        Ok(answer) if answer.starts_with("HTTP/1.1 200") => return print("ready\n").map(|()| Exit::Ok),
+        Ok(answer) if answer.starts_with("HTTP/1.1 200") => {
+            return print("ready\n").map(|()| Exit::Ok);
+        }
         Ok(answer) => answer.lines().next().unwrap_or("it is starting").to_owned(),
         Err(error) => error.to_string(),
     };

@@ -57,11 +57,15 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     let (root, marker) = (&config.node.data_dir, MarkerFile::of(&config));
     if !data_dir::is_unused(root)? {
         let known = data_dir::load_identity(root)?;
-        let what = format!("{} holds {} of cluster {} already", root.display(), known.node, known.cluster.short());
+        let what = format!(
+            "{} holds {} of cluster {} already",
+            root.display(),
+            known.node,
+            known.cluster.short()
+        );
         if args.new || !args.join.is_empty() {
-            return Err(
-                Failure::new(ErrorCode::Conflict, what).hint("start it with `vsd serve`, or name an empty directory")
-            );
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .hint("start it with `vsd serve`, or name an empty directory"));
         }
         return report(&what, owner.is_some());
     }
@@ -73,7 +77,10 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     admitted_in_time(&args.join, join_cluster(&mut data, &config, &args.join)).await?;
     let (node, cluster) = (data.identity.node, data.identity.cluster);
     marker.inspect(|marker| marker.write(cluster, args.join.clone()));
-    report(&format!("✓ {} is {node} of cluster {}", root.display(), cluster.short()), owner.is_some())
+    report(
+        &format!("✓ {} is {node} of cluster {}", root.display(), cluster.short()),
+        owner.is_some(),
+    )
 }
 
 #[tokio::main(flavor = "current_thread")]
@@ -82,11 +89,18 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let owner = FileOwner::of_data_dir(&config);
     let root = &config.node.data_dir;
     let mut data = match owner_of_chunks(&config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
-        Some((cluster, node)) => DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?,
-        None => data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?,
+        Some((cluster, node)) => {
+            DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?
+        }
+        None => {
+            data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?
+        }
     };
-    let members =
-        [args.members.clone(), MarkerFile::of(&config).map(|marker| marker.members()).unwrap_or_default()].concat();
+    let members = [
+        args.members.clone(),
+        MarkerFile::of(&config).map(|marker| marker.members()).unwrap_or_default(),
+    ]
+    .concat();
     let previous = data.identity.node;
     admitted_in_time(&members, rejoin_cluster(&mut data, &config, &members)).await?;
     report(&format!("✓ {previous} is {} now, with its chunks", data.identity.node), owner.is_some())
@@ -98,13 +112,20 @@ async fn admitted_in_time(
 ) -> Result<Seeds, Failure> {
     tokio::time::timeout(ADMISSION_TIMEOUT, admission).await.unwrap_or_else(|_| {
         let members = members.join(",");
-        Err(Failure::new(ErrorCode::Unreachable, format!("no cluster at {members} has admitted this node"))
-            .because("it does not answer, or has no quorum; the same command can be repeated")
-            .hint(format!("vsctl status --endpoint {members}")))
+        Err(Failure::new(
+            ErrorCode::Unreachable,
+            format!("no cluster at {members} has admitted this node"),
+        )
+        .because("it does not answer, or has no quorum; the same command can be repeated")
+        .hint(format!("vsctl status --endpoint {members}")))
     })
 }
 
 fn report(done: &str, is_service: bool) -> Result<(), Failure> {
-    let start = if is_service { "systemctl enable --now vsd".to_owned() } else { complete_hint("vsd serve") };
+    let start = if is_service {
+        "systemctl enable --now vsd".to_owned()
+    } else {
+        complete_hint("vsd serve")
+    };
     print(&format!("{done}\n  start it: {start}\n"))
 }

@@ -16,12 +16,13 @@ use vs_core::{
     unit::human_bytes,
 };
 use vsd_core::storage::{
-    ChunkKey, FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind, SuperblockContents,
-    find_records, newest_versions, open_superblock,
+    ChunkKey, FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind,
+    SuperblockContents, find_records, newest_versions, open_superblock,
 };
 
 use super::stopped_node::{
-    ChunkDir, ChunkDirs, NodeArgs, chunk_dirs, format_sequence, format_table, superblock_error, to_json,
+    ChunkDir, ChunkDirs, NodeArgs, chunk_dirs, format_sequence, format_table, superblock_error,
+    to_json,
 };
 use crate::{storage::disk::ReadOnlyDisk, system::print};
 
@@ -110,19 +111,26 @@ fn superblock(args: &SuperblockArgs) -> Result<(), Failure> {
     };
     let unnamed = || Failure::new(ErrorCode::Invalid, format!("{} is not a file", path.display()));
     let name = path.file_name().and_then(OsStr::to_str).ok_or_else(unnamed)?;
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let folder =
+        path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let disk = ReadOnlyDisk::new(folder);
     let file = open_superblock(&disk, name).map_err(|why| superblock_error(&path, &why))?;
     let contents = file.contents(&disk);
     let keys: HashSet<ChunkKey> = contents.records.iter().map(|record| record.key).collect();
-    let unread = |error| Failure::new(ErrorCode::LocalFile, format!("cannot read {}", folder.display())).because(error);
+    let unread = |error| {
+        Failure::new(ErrorCode::LocalFile, format!("cannot read {}", folder.display()))
+            .because(error)
+    };
     let newest = newest_versions(&disk, file.dir, |key| keys.contains(key)).map_err(unread)?;
     let newest: HashMap<_, _> = newest.into_iter().collect();
     let states: Vec<_> = contents
         .records
         .iter()
         .map(|record| {
-            superblock_record_state(record, newest.get(&record.key).is_some_and(|newest| *newest > record.version()))
+            superblock_record_state(
+                record,
+                newest.get(&record.key).is_some_and(|newest| *newest > record.version()),
+            )
         })
         .collect();
     print(&if args.json {
@@ -139,11 +147,22 @@ fn find_superblock(dirs: &[ChunkDir], number: u32) -> Result<PathBuf, Failure> {
     match (found.pop(), &found[..]) {
         (Some(path), []) => Ok(path),
         (None, _) => Err(Failure::new(ErrorCode::NotFound, format!("no superblock {number}"))
-            .because(dirs.iter().map(|dir| format!("{} has none", dir.path.display())).collect::<Vec<_>>().join("\n"))),
+            .because(
+                dirs.iter()
+                    .map(|dir| format!("{} has none", dir.path.display()))
+                    .collect::<Vec<_>>()
+                    .join("\n"),
+            )),
         (Some(path), _) => {
-            let failure = Failure::new(ErrorCode::Ambiguous, format!("several directories have a superblock {number}"));
-            let failure = found.iter().fold(failure, |failure, other| failure.because(other.display()));
-            Err(failure.because(path.display()).hint(format!("vsd inspect superblock {}", path.display())))
+            let failure = Failure::new(
+                ErrorCode::Ambiguous,
+                format!("several directories have a superblock {number}"),
+            );
+            let failure =
+                found.iter().fold(failure, |failure, other| failure.because(other.display()));
+            Err(failure
+                .because(path.display())
+                .hint(format!("vsd inspect superblock {}", path.display())))
         }
     }
 }
@@ -234,7 +253,9 @@ fn superblock_json(
     states: &[&'static str],
 ) -> Result<String, Failure> {
     let footer = match contents.footer {
-        FooterState::Sound { records, quarantined_bytes } => FooterRow::Sound { records, quarantined_bytes },
+        FooterState::Sound { records, quarantined_bytes } => {
+            FooterRow::Sound { records, quarantined_bytes }
+        }
         FooterState::Damaged => FooterRow::Damaged,
         FooterState::Missing => FooterRow::Missing,
         FooterState::Unreadable => FooterRow::Unreadable,
@@ -275,14 +296,20 @@ fn superblock_text(
     contents: &SuperblockContents,
     states: &[&'static str],
 ) -> String {
-    let header = file.damaged_copy.map_or("sound".to_owned(), |copy| format!("copy {} of 2 is damaged", copy + 1));
+    let header = file
+        .damaged_copy
+        .map_or("sound".to_owned(), |copy| format!("copy {} of 2 is damaged", copy + 1));
     let footer = match contents.footer {
         FooterState::Sound { records, quarantined_bytes: 0 } => format!("sound, {records} records"),
         FooterState::Sound { records, quarantined_bytes } => {
-            format!("sound, {records} records, {quarantined_bytes} bytes were damaged before it was sealed")
+            format!(
+                "sound, {records} records, {quarantined_bytes} bytes were damaged before it was sealed"
+            )
         }
         FooterState::Damaged => "damaged".to_owned(),
-        FooterState::Missing => "none: it is being written, or was when its writer ended".to_owned(),
+        FooterState::Missing => {
+            "none: it is being written, or was when its writer ended".to_owned()
+        }
         FooterState::Unreadable => "the disk failed to read it".to_owned(),
     };
     let key = file.key_id.map(|key| format!(", encrypted with key {key}")).unwrap_or_default();
@@ -321,7 +348,8 @@ fn superblock_text(
         text.push('\n');
         text.push_str(&format_table(&headings, &rows));
     }
-    let each: Vec<_> = counts(states).into_iter().map(|(state, count)| format!("{count} {state}")).collect();
+    let each: Vec<_> =
+        counts(states).into_iter().map(|(state, count)| format!("{count} {state}")).collect();
     let each = if each.is_empty() { String::new() } else { format!(": {}", each.join(", ")) };
     text.push_str(&format!("\n{} records{each}\n", states.len()));
     for bad in &contents.bad {
@@ -345,7 +373,9 @@ struct FoundRecord<'a> {
 fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
     let ChunkDirs { dirs, unusable } = chunk_dirs(&args.place.config()?)?;
     unusable.iter().for_each(|(path, why)| eprintln!("warning: {}: {why}", path.display()));
-    let wanted = |key: &ChunkKey| args.hash.matches(&key.hash) && args.asset.is_none_or(|asset| asset == key.asset);
+    let wanted = |key: &ChunkKey| {
+        args.hash.matches(&key.hash) && args.asset.is_none_or(|asset| asset == key.asset)
+    };
     let mut found = Vec::new();
     for dir in &dirs {
         let (records, skipped) = scan_dir(dir, wanted)?;
@@ -354,7 +384,11 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
         }
         for records in records.chunk_by(|a, b| a.key == b.key) {
             let (last, rest) = records.split_last().expect("a chunk has at least one record");
-            let older = rest.iter().map(|record| FoundRecord { dir, record: record.clone(), is_live: false });
+            let older = rest.iter().map(|record| FoundRecord {
+                dir,
+                record: record.clone(),
+                is_live: false,
+            });
             let is_live = last.kind == RecordKind::Chunk;
             found.extend(older.chain([FoundRecord { dir, record: last.clone(), is_live }]));
         }
@@ -363,12 +397,21 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
     hashes.sort_unstable();
     hashes.dedup();
     match &hashes[..] {
-        [] => Err(Failure::new(ErrorCode::NotFound, format!("no chunk {} in {} directories", args.hash.0, dirs.len()))
-            .because("it is neither stored nor recently deleted")),
+        [] => Err(Failure::new(
+            ErrorCode::NotFound,
+            format!("no chunk {} in {} directories", args.hash.0, dirs.len()),
+        )
+        .because("it is neither stored nor recently deleted")),
         [_] => print(&if args.json { chunk_json(&found)? } else { chunk_text(&found) }),
         several => {
-            let failure = Failure::new(ErrorCode::Ambiguous, format!("{} names {} chunks", args.hash.0, several.len()));
-            let failure = several.iter().take(CANDIDATES_MAX).fold(failure, |failure, hash| failure.because(hash));
+            let failure = Failure::new(
+                ErrorCode::Ambiguous,
+                format!("{} names {} chunks", args.hash.0, several.len()),
+            );
+            let failure = several
+                .iter()
+                .take(CANDIDATES_MAX)
+                .fold(failure, |failure, hash| failure.because(hash));
             Err(failure.hint(format!("vsd inspect chunk {}", several[0])))
         }
     }
@@ -377,16 +420,21 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
 type Skipped = Vec<(u32, InspectError)>;
 
 /// The records of a directory by chunk, oldest version first. Repeated if a superblock is removed meanwhile.
-fn scan_dir(dir: &ChunkDir, wanted: impl Fn(&ChunkKey) -> bool) -> Result<(Vec<RecordInfo>, Skipped), Failure> {
-    let has_gone =
-        |why: &InspectError| matches!(why, InspectError::Io(error) if error.kind() == std::io::ErrorKind::NotFound);
+fn scan_dir(
+    dir: &ChunkDir,
+    wanted: impl Fn(&ChunkKey) -> bool,
+) -> Result<(Vec<RecordInfo>, Skipped), Failure> {
+    let has_gone = |why: &InspectError| matches!(why, InspectError::Io(error) if error.kind() == std::io::ErrorKind::NotFound);
     let mut left = ATTEMPTS;
     loop {
         left -= 1;
         let mut skipped = Vec::new();
-        let records = find_records(&ReadOnlyDisk::new(&dir.path), &wanted, |number, why| skipped.push((number, why)));
+        let records = find_records(&ReadOnlyDisk::new(&dir.path), &wanted, |number, why| {
+            skipped.push((number, why))
+        });
         let records = records.map_err(|error| {
-            Failure::new(ErrorCode::LocalFile, format!("cannot read {}", dir.path.display())).because(error)
+            Failure::new(ErrorCode::LocalFile, format!("cannot read {}", dir.path.display()))
+                .because(error)
         })?;
         if left == 0 || !skipped.iter().any(|(_, why)| has_gone(why)) {
             return Ok((records, skipped));
@@ -408,8 +456,11 @@ fn checksum_results(record: &RecordInfo) -> [&'static str; 2] {
 }
 
 fn chunk_record_state(found: &FoundRecord<'_>, all: &[FoundRecord<'_>]) -> &'static str {
-    let same = |other: &&FoundRecord<'_>| other.dir.id == found.dir.id && other.record.key == found.record.key;
-    let is_last = all.iter().filter(same).all(|other| other.record.version() <= found.record.version());
+    let same = |other: &&FoundRecord<'_>| {
+        other.dir.id == found.dir.id && other.record.key == found.record.key
+    };
+    let is_last =
+        all.iter().filter(same).all(|other| other.record.version() <= found.record.version());
     match (found.is_live, is_last) {
         (true, _) => "live",
         (false, true) => "deleted",
@@ -447,7 +498,12 @@ fn chunk_json(all: &[FoundRecord<'_>]) -> Result<String, Failure> {
         let [crc32c, sha256] = checksum_results(record).map(|result| result.replace('–', "none"));
         ChunkRow {
             dir: found.dir.id.0,
-            path: found.dir.path.join(format!("{:08}.vsb", record.superblock)).to_string_lossy().into_owned(),
+            path: found
+                .dir
+                .path
+                .join(format!("{:08}.vsb", record.superblock))
+                .to_string_lossy()
+                .into_owned(),
             superblock: record.superblock,
             offset: record.offset,
             kind: kind(record),

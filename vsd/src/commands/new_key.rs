@@ -23,7 +23,8 @@ pub(crate) fn main(file: &Path) -> Result<(), Failure> {
         File::open(file.canonicalize()?.parent().unwrap_or(file))?.sync_all()
     };
     append().map_err(|error| {
-        Failure::new(ErrorCode::LocalFile, format!("cannot write {}", file.display())).because(error)
+        Failure::new(ErrorCode::LocalFile, format!("cannot write {}", file.display()))
+            .because(error)
     })?;
     let next = if is_new {
         "set storage.key_file to it, and restart vsd"

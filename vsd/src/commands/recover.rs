@@ -69,7 +69,8 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         let _lock = data_dir::lock_read_only(root)?;
         return print(&RecoveryPlan::build(&config, &identity)?.to_string());
     }
-    let mut data = data_dir::open_stopped(root, &format!("vsd recover, process {}", std::process::id()))?;
+    let mut data =
+        data_dir::open_stopped(root, &format!("vsd recover, process {}", std::process::id()))?;
     rebuild_state_if_damaged(&data.meta())?;
     if let Some(incarnation) =
         offline::read_incarnation(&data.meta()).filter(|begun| *begun > data.identity.incarnation)
@@ -91,7 +92,9 @@ fn finish(data: &mut DataDir, incarnation: u64) -> Result<(), Failure> {
     let addrs = offline::summarize_offline(&data.meta(), *node)?.addrs;
     let addr = addrs.get(node).map_or("HOST:PORT", String::as_str);
     eprintln!("hint: start it as before: `{}`", complete_hint("vsd serve"));
-    eprintln!("hint: start the others, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`");
+    eprintln!(
+        "hint: start the others, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`"
+    );
     print(&format!("{node} is the only node of cluster {cluster}, incarnation {incarnation}\n"))
 }
 
@@ -100,14 +103,17 @@ fn confirm(yes: bool, identity: &NodeIdentity) -> Result<(), Failure> {
     if yes {
         return Ok(());
     }
-    let refused = |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
+    let refused =
+        |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
-        return Err(
-            refused("not confirmed, and no terminal to ask on").hint("add `--yes` to do it without being asked")
-        );
+        return Err(refused("not confirmed, and no terminal to ask on")
+            .hint("add `--yes` to do it without being asked"));
     }
     let wanted: String = identity.cluster.to_string().chars().take(TYPED_CHARS).collect();
-    let _ = write!(io::stderr(), "type the first {TYPED_CHARS} characters of the cluster's id to go on: ");
+    let _ = write!(
+        io::stderr(),
+        "type the first {TYPED_CHARS} characters of the cluster's id to go on: "
+    );
     let _ = io::stderr().flush();
     let mut typed = String::new();
     let _ = io::stdin().lock().read_line(&mut typed);
@@ -126,10 +132,15 @@ impl RecoveryPlan {
     fn build(config: &Config, identity: &NodeIdentity) -> Result<Self, Failure> {
         let meta = config.node.data_dir.join("meta");
         let summary = offline::summarize_offline(&meta, identity.node)?;
-        let me = PeerIdentity { cluster: identity.cluster, incarnation: identity.incarnation, node: identity.node };
+        let me = PeerIdentity {
+            cluster: identity.cluster,
+            incarnation: identity.incarnation,
+            node: identity.node,
+        };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime =
-            runtime.map_err(|error| Failure::new(ErrorCode::Internal, "cannot start threads").because(error))?;
+        let runtime = runtime.map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
+        })?;
         let (called, newer) = runtime.block_on(quorum::probe_nodes(me, &summary.addrs));
         if let Some(newer) = newer {
             return Err(already_recovered(&newer, identity, &config.node.data_dir));
@@ -155,7 +166,8 @@ impl RecoveryPlan {
     /// How many of these answer, counting this node.
     fn reachable_count(&self, voters: &BTreeSet<NodeId>) -> usize {
         let answers = |voter: &&NodeId| {
-            **voter == self.identity.node || self.probes.iter().any(|called| called.node == **voter && called.answered)
+            **voter == self.identity.node
+                || self.probes.iter().any(|called| called.node == **voter && called.answered)
         };
         voters.iter().filter(answers).count()
     }
@@ -177,27 +189,48 @@ impl RecoveryPlan {
     fn quorum_available(&self, data_dir: &Path) -> Failure {
         let voters: BTreeSet<_> = self.summary.voters.iter().flatten().copied().collect();
         let (reached, all) = (self.reachable_count(&voters), voters.len());
-        let what = format!("the cluster still has a quorum: {reached} of {all} voters (need {})", all / 2 + 1);
+        let what = format!(
+            "the cluster still has a quorum: {reached} of {all} voters (need {})",
+            all / 2 + 1
+        );
         let failure = Failure::new(ErrorCode::Conflict, what);
         let failure = self.voter_lines(&voters).into_iter().fold(failure, Failure::because);
         let start = format!("vsd serve --data-dir {}", data_dir.display());
-        failure.because("nothing was changed").hint(format!("start this node, and nothing is lost: `{start}`"))
+        failure
+            .because("nothing was changed")
+            .hint(format!("start this node, and nothing is lost: `{start}`"))
     }
 }
 
-fn already_recovered(newer: &NewerIncarnation, identity: &NodeIdentity, data_dir: &Path) -> Failure {
+fn already_recovered(
+    newer: &NewerIncarnation,
+    identity: &NodeIdentity,
+    data_dir: &Path,
+) -> Failure {
     let NewerIncarnation { incarnation, addr, .. } = newer;
-    Failure::new(ErrorCode::Conflict, format!("the cluster was already recovered, as incarnation {incarnation}"))
-        .because(format!("{addr} has that incarnation; {} has incarnation {}", identity.node, identity.incarnation))
-        .because("nothing was changed")
-        .hint(format!("vsd serve --join {addr} --data-dir {}", data_dir.display()))
+    Failure::new(
+        ErrorCode::Conflict,
+        format!("the cluster was already recovered, as incarnation {incarnation}"),
+    )
+    .because(format!(
+        "{addr} has that incarnation; {} has incarnation {}",
+        identity.node, identity.incarnation
+    ))
+    .because("nothing was changed")
+    .hint(format!("vsd serve --join {addr} --data-dir {}", data_dir.display()))
 }
 
 impl std::fmt::Display for RecoveryPlan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { identity: NodeIdentity { node, cluster, incarnation, .. }, summary, now_ms, .. } = self;
+        let Self {
+            identity: NodeIdentity { node, cluster, incarnation, .. }, summary, now_ms, ..
+        } = self;
         let OfflineSummary { applied, last, last_term, unconfirmed, .. } = summary;
-        writeln!(f, "plan: {node} becomes the only node of cluster {cluster}, incarnation {}", incarnation + 1)?;
+        writeln!(
+            f,
+            "plan: {node} becomes the only node of cluster {cluster}, incarnation {}",
+            incarnation + 1
+        )?;
         for voters in &summary.voters {
             writeln!(
                 f,
@@ -217,7 +250,11 @@ impl std::fmt::Display for RecoveryPlan {
             "\nlost: everything that was acknowledged after entry {last}; this node cannot tell how much that is"
         )?;
         if *unconfirmed > 0 {
-            writeln!(f, "may appear: entries {} to {last}, which may never have been acknowledged", applied + 1)?;
+            writeln!(
+                f,
+                "may appear: entries {} to {last}, which may never have been acknowledged",
+                applied + 1
+            )?;
         }
         writeln!(
             f,

@@ -16,7 +16,9 @@ use crate::{
     gc::collector::GarbageCollector,
     logging,
     metrics::Metrics,
-    operations::{cluster_checks::problems, health::Health, service::OperationsService, upgrade::UpgradeTimer},
+    operations::{
+        cluster_checks::problems, health::Health, service::OperationsService, upgrade::UpgradeTimer,
+    },
     port::{
         gate::{Gate, Routers},
         probes::{self, Probes},
@@ -55,18 +57,31 @@ pub(super) fn routers(
         .roles
         .contains(&Role::Gateway)
         .then(|| Arc::new(Gateway::new(config, services.clone(), passwords.clone())));
-    let others = Routes::new(FaultServer::new(FaultService::new(node, store.clone(), faults.cloned())))
-        .add_service(
-            AccessService { meta: meta.clone(), passwords: passwords.clone(), web_url: config.web_url() }.into_server(),
-        )
-        .add_service(OperationsServer::new(OperationsService {
-            config: config.clone(),
-            services: services.clone(),
-            upgrade,
-        }));
+    let others =
+        Routes::new(FaultServer::new(FaultService::new(node, store.clone(), faults.cloned())))
+            .add_service(
+                AccessService {
+                    meta: meta.clone(),
+                    passwords: passwords.clone(),
+                    web_url: config.web_url(),
+                }
+                .into_server(),
+            )
+            .add_service(OperationsServer::new(OperationsService {
+                config: config.clone(),
+                services: services.clone(),
+                upgrade,
+            }));
     let grpc = api::router(meta.inner.peers.me().cluster, services.clone(), others)?;
-    let (scrape, readiness) =
-        (Arc::new(Scrape { counters, services: services.clone(), passwords, gateway: gateway.clone() }), store.clone());
+    let (scrape, readiness) = (
+        Arc::new(Scrape {
+            counters,
+            services: services.clone(),
+            passwords,
+            gateway: gateway.clone(),
+        }),
+        store.clone(),
+    );
     let probes = Probes {
         // the port is open only while the node can serve, so this only tells whether a directory takes writes
         ready: Arc::new(move || readiness.ready()),
@@ -76,7 +91,8 @@ pub(super) fn routers(
         }),
         metrics: Arc::new(move || Box::pin(scrape.clone().metrics())),
     };
-    let http = node_router(store, node, probes).merge(gateway.clone().map(routes::router).unwrap_or_default());
+    let http = node_router(store, node, probes)
+        .merge(gateway.clone().map(routes::router).unwrap_or_default());
     Ok(Routers { grpc, http, refusals: gateway.map(routes::refusals) })
 }
 
@@ -102,9 +118,19 @@ impl Scrape {
             health.iter().for_each(|health| health.metrics(to));
             passwords.metrics(to);
             logging::metrics(to);
-            to.total("start_timestamp_seconds", "When this node became ready.", services.started_ms / 1_000);
-            if let Some(at_s) = services.meta.tls().public.as_ref().and_then(|own| own.expires_at_s()) {
-                to.total("certificate_expiry_timestamp_seconds", "When gateway.certificate expires.", at_s);
+            to.total(
+                "start_timestamp_seconds",
+                "When this node became ready.",
+                services.started_ms / 1_000,
+            );
+            if let Some(at_s) =
+                services.meta.tls().public.as_ref().and_then(|own| own.expires_at_s())
+            {
+                to.total(
+                    "certificate_expiry_timestamp_seconds",
+                    "When gateway.certificate expires.",
+                    at_s,
+                );
             }
         })
     }

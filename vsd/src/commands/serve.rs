@@ -51,7 +51,9 @@ use crate::{
     },
     repair::{executor::spawn_repairer, service::RepairService},
     storage::{disk::RealDisk, key_file::load_keys, reserve::MetaReserve, store::ChunkStore},
-    system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms},
+    system::{
+        exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms,
+    },
     testing::{
         faults::{FaultInjector, fault_injector},
         faulty_disk::open_faulty,
@@ -77,19 +79,29 @@ const FATAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Runs a node until a signal ends it. `supervisor` is the `vsd dev` that started it, if one did: then labs can inject
 /// faults.
-pub(crate) fn main(config: &Config, mode: &StartMode, supervisor: Option<SocketAddr>) -> Result<Exit, Failure> {
+pub(crate) fn main(
+    config: &Config,
+    mode: &StartMode,
+    supervisor: Option<SocketAddr>,
+) -> Result<Exit, Failure> {
     init_logging(&config.log)?;
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
     let _owner = FileOwner::of_data_dir(config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::new(ErrorCode::Internal, "cannot start threads").because(error))?;
+    let runtime = runtime.map_err(|error| {
+        Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
+    })?;
     let ended = runtime.block_on(run_node(config, mode, faults.as_ref()));
     runtime.shutdown_timeout(Duration::from_secs(1));
     ended
 }
 
-async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultInjector>>) -> Result<Exit, Failure> {
+async fn run_node(
+    config: &Config,
+    mode: &StartMode,
+    faults: Option<&Arc<FaultInjector>>,
+) -> Result<Exit, Failure> {
     let stop = stop_signal();
     tokio::pin!(stop);
     let starting = tokio::spawn(extend_start_timeout());
@@ -98,11 +110,16 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
     let keys = load_keys(&config.storage)?;
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
     let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
-    let web_listener =
-        match config.gateway.http_listen.parse().ok().filter(|_| config.node.roles.contains(&Role::Gateway)) {
-            Some(addr) => Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?),
-            None => None,
-        };
+    let web_listener = match config
+        .gateway
+        .http_listen
+        .parse()
+        .ok()
+        .filter(|_| config.node.roles.contains(&Role::Gateway))
+    {
+        Some(addr) => Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?),
+        None => None,
+    };
     let seeds = tokio::select! {
         seeds = find_cluster(&mut data, config, mode.members(), marker.as_ref()) => seeds?,
         signal = &mut stop => return Ok(exit_for_signal(signal)),
@@ -113,7 +130,8 @@ async fn run_node(config: &Config, mode: &StartMode, faults: Option<&Arc<FaultIn
     data.set_incarnation(meta.incarnation())?;
     let (closing, closed) = watch::channel(false);
     let gate = Arc::new(Gate::new(config, meta.clone()));
-    let ports = std::iter::once((listener, false)).chain(web_listener.map(|listener| (listener, true)));
+    let ports =
+        std::iter::once((listener, false)).chain(web_listener.map(|listener| (listener, true)));
     let serving = ports.map(|(listener, is_web_port)| {
         listen::serve(listener, is_web_port, gate.clone(), wait_until_closed(closed.clone()))
     });
@@ -176,7 +194,12 @@ async fn find_cluster(
         return join_cluster(data, config, members).await;
     }
     tracing::warn!(path = %data.meta().display(), "the metadata of this node is lost");
-    rejoin_cluster(data, config, &[members, &marker.map(MarkerFile::members).unwrap_or_default()].concat()).await
+    rejoin_cluster(
+        data,
+        config,
+        &[members, &marker.map(MarkerFile::members).unwrap_or_default()].concat(),
+    )
+    .await
 }
 
 /// Resolves once the daemon is closing.
@@ -220,12 +243,18 @@ impl RunningNode {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
             None => RealDisk::new(path, Some(lock)),
         };
-        let (store, registration) = open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
+        let (store, registration) =
+            open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
         meta.set_node_info_source(local_node_info(&store, reserve, &config.node.roles));
-        let uploader = Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
-        let maintenance = MaintenanceService::start(node, store.dirs_shared(), maintenance_config(&config.storage))?;
+        let uploader =
+            Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
+        let maintenance = MaintenanceService::start(
+            node,
+            store.dirs_shared(),
+            maintenance_config(&config.storage),
+        )?;
         let chunks = ChunkClient::with_local_address(source_ip(config));
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
         let repairer_stop = CancellationToken::new();
@@ -251,13 +280,20 @@ impl RunningNode {
             gate: Arc::downgrade(gate),
         };
         let routers = routers(&config, services, upgrade.clone(), counters, faults)?;
-        let (following, meta_of_catalog) = (switch::keep_following(config, meta.clone()), meta.clone());
+        let (following, meta_of_catalog) =
+            (switch::keep_following(config, meta.clone()), meta.clone());
         let build_catalog = async move { drop(meta_of_catalog.catalog().await) };
-        let background = [tokio::spawn(upgrade.run()), tokio::spawn(following), tokio::spawn(build_catalog)];
+        let background =
+            [tokio::spawn(upgrade.run()), tokio::spawn(following), tokio::spawn(build_catalog)];
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
-        let reporting =
-            report_failed_fsyncs(meta.clone(), store.clone(), registration, last_report, restart_needed.clone());
+        let reporting = report_failed_fsyncs(
+            meta.clone(),
+            store.clone(),
+            registration,
+            last_report,
+            restart_needed.clone(),
+        );
         let running = Self {
             store,
             maintenance,
@@ -287,9 +323,12 @@ impl RunningNode {
         let _ = closing.send(true);
         let _ = server.await;
         let (maintenance, store) = (self.maintenance, self.store);
-        let shutdown = tokio::task::spawn_blocking(move || close_storage(maintenance.workers(), &store));
+        let shutdown =
+            tokio::task::spawn_blocking(move || close_storage(maintenance.workers(), &store));
         if tokio::time::timeout(CLOSE_TIMEOUT, shutdown).await.is_err() {
-            tracing::warn!("a disk does not respond; acknowledged data is safe, but the next start will be slower");
+            tracing::warn!(
+                "a disk does not respond; acknowledged data is safe, but the next start will be slower"
+            );
         }
         // also of syncs that failed while this node stopped
         let _ = self.send_last_report.send(true);
@@ -306,7 +345,8 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
     warn.tick().await;
     loop {
         if let Some(why) = meta.fatal_error() {
-            return Err(Failure::new(ErrorCode::Internal, "the metadata of this node has stopped").because(why));
+            return Err(Failure::new(ErrorCode::Internal, "the metadata of this node has stopped")
+                .because(why));
         }
         if meta.is_initialized() {
             return Ok(());
@@ -319,7 +359,11 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
 }
 
 /// What this node reports of its disks and roles.
-fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>, roles: &[Role]) -> NodeInfoSource {
+fn local_node_info(
+    store: &Arc<ChunkStore>,
+    reserve: &Arc<MetaReserve>,
+    roles: &[Role],
+) -> NodeInfoSource {
     let roles: Vec<_> = roles.iter().map(Role::to_string).collect();
     let (store, reserve) = (store.clone(), reserve.clone());
     Box::new(move || {
@@ -334,14 +378,20 @@ fn local_node_info(store: &Arc<ChunkStore>, reserve: &Arc<MetaReserve>, roles: &
             disk_total_bytes: total,
             disk_used_bytes: total.saturating_sub(free),
             disk_room_bytes: store.room_bytes(),
-            reserve_bytes: reserve.held_bytes() + stats.iter().map(|(_, stats)| stats.reserve_bytes).sum::<u64>(),
+            reserve_bytes: reserve.held_bytes()
+                + stats.iter().map(|(_, stats)| stats.reserve_bytes).sum::<u64>(),
             metadata_bytes: reserve.metadata_bytes(),
             ..v1::NodeInfo::default()
         }
     })
 }
 
-fn uploader_options(config: &Config, data: &DataDir, store: &ChunkStore, keys: KeyRing) -> UploaderOptions {
+fn uploader_options(
+    config: &Config,
+    data: &DataDir,
+    store: &ChunkStore,
+    keys: KeyRing,
+) -> UploaderOptions {
     UploaderOptions {
         keys,
         node: data.identity.node,
@@ -350,7 +400,9 @@ fn uploader_options(config: &Config, data: &DataDir, store: &ChunkStore, keys: K
         roles: config.node.roles.clone(),
         concurrency: config.upload.concurrency,
         spool_full_percent: config.upload.spool_full_percent,
-        chunks_full_percent: store.shares_disk(&data.spool()).then_some(config.storage.full_percent),
+        chunks_full_percent: store
+            .shares_disk(&data.spool())
+            .then_some(config.storage.full_percent),
         media: config.media.clone(),
     }
 }
@@ -376,7 +428,8 @@ async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
 
 fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> Result<MetaOptions, Failure> {
     let identity = &data.identity;
-    let first = Command::Bootstrap { cluster: identity.cluster, node: node_spec(config), dirs: Vec::new() };
+    let first =
+        Command::Bootstrap { cluster: identity.cluster, node: node_spec(config), dirs: Vec::new() };
     Ok(MetaOptions {
         dir: data.meta(),
         cluster: identity.cluster,
@@ -406,14 +459,17 @@ async fn report_failed_fsyncs(
 ) {
     let mut is_last = false;
     while !is_last {
-        is_last = tokio::time::timeout(REPORT_INTERVAL, last_report.wait_for(|last| *last)).await.is_ok();
+        is_last =
+            tokio::time::timeout(REPORT_INTERVAL, last_report.wait_for(|last| *last)).await.is_ok();
         match registration.report_changes(&meta, store.failed_fsyncs()).await {
             Ok(true) => {}
             Ok(false) => restart_needed.notify_one(),
             Err(failure) if failure.code.is_retryable() => {
                 tracing::debug!(%failure, "cannot report storage faults now")
             }
-            Err(failure) => tracing::warn!(%failure, "cannot report the state of this node's storage directories"),
+            Err(failure) => {
+                tracing::warn!(%failure, "cannot report the state of this node's storage directories")
+            }
         }
     }
 }

@@ -40,13 +40,17 @@ use crate::{
 #[derive(Debug, Subcommand)]
 pub(crate) enum SnapshotCommand {
     /// Write the metadata of a stopped node into a new file.
-    #[command(after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir /srv/v\n  \
-                            vsd snapshot save /backup/v.snapshot --config /etc/vsd.toml --json")]
+    #[command(
+        after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir /srv/v\n  \
+                            vsd snapshot save /backup/v.snapshot --config /etc/vsd.toml --json"
+    )]
     Save(SaveArgs),
     /// Create a single-node cluster from a snapshot, in an empty data directory.
-    #[command(after_help = "The old nodes come back, with their chunks, with `vsd serve --join ADDR`.\n\n\
+    #[command(
+        after_help = "The old nodes come back, with their chunks, with `vsd serve --join ADDR`.\n\n\
                             Examples:\n  vsd snapshot load /backup/v.snapshot --data-dir /srv/new\n  \
-                            vsd snapshot load /backup/v.snapshot --data-dir /srv/new --dry-run")]
+                            vsd snapshot load /backup/v.snapshot --data-dir /srv/new --dry-run"
+    )]
     Load(LoadArgs),
     /// Read a whole file, check it, and say what is in it.
     #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  \
@@ -100,11 +104,16 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
     }
     let config = args.place.config()?;
     let _owner = FileOwner::of_data_dir(&config);
-    let data = data_dir::open_stopped(&config.node.data_dir, &format!("vsd snapshot, process {}", std::process::id()))?;
+    let data = data_dir::open_stopped(
+        &config.node.data_dir,
+        &format!("vsd snapshot, process {}", std::process::id()),
+    )?;
     rebuild_state_if_damaged(&data.meta())?;
-    let partial = [file.as_os_str().to_owned(), OsString::from(".partial")].into_iter().collect::<OsString>();
+    let partial =
+        [file.as_os_str().to_owned(), OsString::from(".partial")].into_iter().collect::<OsString>();
     let partial = PathBuf::from(partial);
-    let saved = offline::save_snapshot(&data.meta(), data.identity.node, &partial, wall_ms()).map_err(Failure::from);
+    let saved = offline::save_snapshot(&data.meta(), data.identity.node, &partial, wall_ms())
+        .map_err(Failure::from);
     let named = saved.and_then(|saved| publish_file(&partial, file).map(|()| saved));
     let saved = named.inspect_err(|_| {
         let _ = fs::remove_file(&partial);
@@ -114,13 +123,17 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
 
 /// Gives a durable file its name, unless another file has it.
 fn publish_file(partial: &Path, file: &Path) -> Result<(), Failure> {
-    let renamed = match renameat2(AT_FDCWD, partial, AT_FDCWD, file, RenameFlags::RENAME_NOREPLACE) {
+    let renamed = match renameat2(AT_FDCWD, partial, AT_FDCWD, file, RenameFlags::RENAME_NOREPLACE)
+    {
         // the file system does not support that flag
-        Err(Errno::EINVAL | Errno::ENOSYS) if file.symlink_metadata().is_err() => fs::rename(partial, file),
+        Err(Errno::EINVAL | Errno::ENOSYS) if file.symlink_metadata().is_err() => {
+            fs::rename(partial, file)
+        }
         Err(Errno::EEXIST | Errno::EINVAL | Errno::ENOSYS) => return Err(already_exists(file)),
         renamed => renamed.map_err(io::Error::from),
     };
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let folder =
+        file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let named = renamed.and_then(|()| File::open(folder)?.sync_all());
     named.map_err(|error| file_error(file, &error))
 }
@@ -145,7 +158,9 @@ fn file_error(file: &Path, error: &io::Error) -> Failure {
 
 /// Checks a snapshot, and returns its last entry and its header.
 fn verify_file(file: &Path) -> Result<(u64, Option<SnapshotInfo>), Failure> {
-    File::open(file).and_then(|opened| offline::verify_snapshot(&opened)).map_err(|error| file_error(file, &error))
+    File::open(file)
+        .and_then(|opened| offline::verify_snapshot(&opened))
+        .map_err(|error| file_error(file, &error))
 }
 
 fn info(args: &InfoArgs) -> Result<(), Failure> {
@@ -153,9 +168,18 @@ fn info(args: &InfoArgs) -> Result<(), Failure> {
     print_info(&args.file, index, saved.as_ref(), args.json)
 }
 
-fn print_info(file: &Path, index: u64, saved: Option<&SnapshotInfo>, as_json: bool) -> Result<(), Failure> {
+fn print_info(
+    file: &Path,
+    index: u64,
+    saved: Option<&SnapshotInfo>,
+    as_json: bool,
+) -> Result<(), Failure> {
     let bytes = fs::metadata(file).map_err(|error| file_error(file, &error))?.len();
-    print(&if as_json { json_of(file, bytes, index, saved)? } else { text_of(file, bytes, index, saved) })
+    print(&if as_json {
+        json_of(file, bytes, index, saved)?
+    } else {
+        text_of(file, bytes, index, saved)
+    })
 }
 
 fn text_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) -> String {
@@ -198,7 +222,12 @@ struct SnapshotDocument {
     nodes: Option<u64>,
 }
 
-fn json_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) -> Result<String, Failure> {
+fn json_of(
+    file: &Path,
+    bytes: u64,
+    index: u64,
+    saved: Option<&SnapshotInfo>,
+) -> Result<String, Failure> {
     to_json(&SnapshotDocument {
         path: file.to_string_lossy().into_owned(),
         bytes,
@@ -219,7 +248,10 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
     let _owner = FileOwner::of_data_dir(&config);
     if !config.node.roles.contains(&Role::Metadata) {
-        return Err(Failure::new(ErrorCode::Config, "the first node of a cluster needs the role `metadata`"));
+        return Err(Failure::new(
+            ErrorCode::Config,
+            "the first node of a cluster needs the role `metadata`",
+        ));
     }
     let root = &config.node.data_dir;
     let (index, saved) = verify_file(&args.file)?;
@@ -232,10 +264,14 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
         ));
     }
     let who = format!("vsd snapshot, process {}", std::process::id());
-    let loaded = data_dir::create_from_snapshot(root, &who, |folder| load_metadata(&args.file, folder, &config))?;
+    let loaded = data_dir::create_from_snapshot(root, &who, |folder| {
+        load_metadata(&args.file, folder, &config)
+    })?;
     let addr = config.node.advertised_addr();
     eprintln!("hint: start it with `{}`", complete_hint("vsd serve"));
-    eprintln!("hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`");
+    eprintln!(
+        "hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`"
+    );
     print(&format!(
         "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry {index}\n",
         loaded.node, loaded.cluster, loaded.incarnation

@@ -65,14 +65,17 @@ fn identify(owner: &data_dir::NodeIdentity, path: &Path) -> Result<Option<(DirId
         Some(identity) => Ok(identity.dir.map(|dir| (dir, identity.key))),
         None if !path.is_dir() => Err("it is not there".to_owned()),
         // from an earlier release, and not upgraded yet
-        None => owner.dir.zip(owner.dir_key).map(Some).ok_or_else(|| "it has no dir.toml".to_owned()),
+        None => {
+            owner.dir.zip(owner.dir_key).map(Some).ok_or_else(|| "it has no dir.toml".to_owned())
+        }
     }
 }
 
 /// Locks a directory without changing anything in it.
 pub(crate) fn lock_dir(dir: &ChunkDir) -> Result<Flock<File>, Failure> {
     flock_dir(&dir.path).map_err(|why| {
-        let code = if matches!(why, ClaimError::InUse) { ErrorCode::Conflict } else { ErrorCode::DataDir };
+        let code =
+            if matches!(why, ClaimError::InUse) { ErrorCode::Conflict } else { ErrorCode::DataDir };
         Failure::new(code, format!("cannot use {}", dir.path.display()))
             .because(why)
             .hint(format!("`fuser -v {}` shows who uses it", dir.path.display()))
@@ -92,10 +95,15 @@ pub(crate) fn superblock_error(path: &Path, why: &InspectError) -> Failure {
         InspectError::Io(error) if error.kind() == io::ErrorKind::NotFound => ErrorCode::NotFound,
         InspectError::Io(_) => ErrorCode::LocalFile,
     };
-    let failure = Failure::new(code, format!("{} cannot be inspected", path.display())).because(why);
+    let failure =
+        Failure::new(code, format!("{} cannot be inspected", path.display())).because(why);
     match why {
-        InspectError::Newer(_) => failure.hint("run the newer release; `vsd --version` shows this one"),
-        InspectError::Damaged => failure.hint("stop the node and run `vsd fsck`: it lists what is lost"),
+        InspectError::Newer(_) => {
+            failure.hint("run the newer release; `vsd --version` shows this one")
+        }
+        InspectError::Damaged => {
+            failure.hint("stop the node and run `vsd fsck`: it lists what is lost")
+        }
         InspectError::Empty | InspectError::Io(_) => failure,
     }
 }
@@ -103,7 +111,8 @@ pub(crate) fn superblock_error(path: &Path, why: &InspectError) -> Failure {
 /// A result as one JSON document.
 pub(crate) fn to_json(result: &impl Serialize) -> Result<String, Failure> {
     let text = serde_json::to_string_pretty(result);
-    text.map(|text| text + "\n").map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))
+    text.map(|text| text + "\n")
+        .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))
 }
 
 /// Rows under headings, each with whether its cells are numbers.
@@ -148,6 +157,10 @@ impl NodeArgs {
     pub(crate) fn config(&self) -> Result<Config, Failure> {
         let dir = self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned());
         let overrides = dir.map(|dir| ("node.data_dir".to_owned(), dir)).into_iter().collect();
-        load_config(&ConfigSources { file: self.config.clone(), environment: environment(), overrides })
+        load_config(&ConfigSources {
+            file: self.config.clone(),
+            environment: environment(),
+            overrides,
+        })
     }
 }

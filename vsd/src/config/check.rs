@@ -18,7 +18,8 @@ use super::{
 /// Lowest rate of maintenance, in bytes per second: below it a single chunk takes longer than a minute.
 const MAINTENANCE_RATE_MIN: u64 = 64 << 10;
 /// Crates whose name alone is a log filter.
-const LOG_TARGETS: &[&str] = &["vsd", "vsd_core", "vs_client", "openraft", "tonic", "hyper", "hyper_util", "h2"];
+const LOG_TARGETS: &[&str] =
+    &["vsd", "vsd_core", "vs_client", "openraft", "tonic", "hyper", "hyper_util", "h2"];
 
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
@@ -26,7 +27,11 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
-    found.require(metadata.snapshot_entries >= 100, "metadata.snapshot_entries", "must be at least 100");
+    found.require(
+        metadata.snapshot_entries >= 100,
+        "metadata.snapshot_entries",
+        "must be at least 100",
+    );
     found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
@@ -36,10 +41,16 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.require((1..=64).contains(&upload.concurrency), "upload.concurrency", why);
     found.require(media.memory_max.0 >= 256 << 20, "media.memory_max", "must be at least 256MiB");
     let is_within = (Duration::from_secs(1)..=media.timeout.0).contains(&media.stall_timeout.0);
-    found.require(is_within, "media.stall_timeout", "must be at least 1s and not above media.timeout");
-    for (key, path) in
-        [("node.data_dir", &node.data_dir), ("media.ffmpeg", &media.ffmpeg), ("media.ffprobe", &media.ffprobe)]
-    {
+    found.require(
+        is_within,
+        "media.stall_timeout",
+        "must be at least 1s and not above media.timeout",
+    );
+    for (key, path) in [
+        ("node.data_dir", &node.data_dir),
+        ("media.ffmpeg", &media.ffmpeg),
+        ("media.ffprobe", &media.ffprobe),
+    ] {
         found.require(!path.as_os_str().is_empty(), key, "is empty");
     }
     found.0
@@ -66,14 +77,25 @@ impl Findings {
         let why = not_host_port(advertise);
         self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);
         let addr = node.advertised_addr();
-        let why = format!("other nodes cannot connect to {addr}: set node.advertise (or `--advertise HOST:PORT`)");
-        self.require(!addr.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_unspecified()), "node.advertise", why);
+        let why = format!(
+            "other nodes cannot connect to {addr}: set node.advertise (or `--advertise HOST:PORT`)"
+        );
+        self.require(
+            !addr.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_unspecified()),
+            "node.advertise",
+            why,
+        );
         for (key, text) in [("node.zone", &node.zone), ("node.advertise", advertise)] {
             let why = format!("is longer than {NODE_TEXT_CHARS_MAX} characters");
             self.require(text.chars().count() <= NODE_TEXT_CHARS_MAX, key, why);
         }
-        let is_inside = !node.marker_dir.as_os_str().is_empty() && node.marker_dir.starts_with(&node.data_dir);
-        self.require(!is_inside, "node.marker_dir", "must be outside node.data_dir, best on another disk");
+        let is_inside =
+            !node.marker_dir.as_os_str().is_empty() && node.marker_dir.starts_with(&node.data_dir);
+        self.require(
+            !is_inside,
+            "node.marker_dir",
+            "must be outside node.data_dir, best on another disk",
+        );
     }
 
     fn check_gateway(&mut self, gateway: &GatewayConfig) {
@@ -88,15 +110,15 @@ impl Findings {
             );
         }
         for origin in &gateway.cors_origins {
-            let is_origin =
-                matches!(origin.split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+            let is_origin = matches!(origin.split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
             self.require(
                 is_origin,
                 "gateway.cors_origins",
                 format!("`{origin}` is not an origin like https://example.org"),
             );
         }
-        let is_addr = gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
+        let is_addr =
+            gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
         self.require(is_addr, "gateway.http_listen", "is not an address like 0.0.0.0:7480");
         let parts = gateway.url.trim_end_matches('/').split_once("://");
         let is_url = matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
@@ -105,7 +127,8 @@ impl Findings {
             "gateway.url",
             "is not an origin like https://films.example.org",
         );
-        let is_pair = gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
+        let is_pair =
+            gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
         self.require(is_pair, "gateway.key", "and gateway.certificate are needed together");
         for proxy in &gateway.proxies {
             self.require(
@@ -120,19 +143,37 @@ impl Findings {
     fn check_log_level(&mut self, filter: &str) {
         // the filter takes any other word for the name of a crate, and then logs nothing else
         let is_meant = |part: &str| {
-            part.parse::<LevelFilter>().is_ok() || part.contains(['=', ':', '[']) || LOG_TARGETS.contains(&part)
+            part.parse::<LevelFilter>().is_ok()
+                || part.contains(['=', ':', '['])
+                || LOG_TARGETS.contains(&part)
         };
-        let is_valid = !filter.is_empty() && filter.split(',').all(is_meant) && EnvFilter::try_new(filter).is_ok();
-        let why = format!("`{filter}` is not error, warn, info, debug, trace or a list like info,vsd::upload=debug");
+        let is_valid = !filter.is_empty()
+            && filter.split(',').all(is_meant)
+            && EnvFilter::try_new(filter).is_ok();
+        let why = format!(
+            "`{filter}` is not error, warn, info, debug, trace or a list like info,vsd::upload=debug"
+        );
         self.require(is_valid, "log.level", why);
     }
 
     fn check_storage(&mut self, storage: &StorageConfig, chunk_dirs: &[PathBuf]) {
-        self.require(storage.dirs.len() <= DIRS_MAX, "storage.dirs", format!("more than {DIRS_MAX} directories"));
+        self.require(
+            storage.dirs.len() <= DIRS_MAX,
+            "storage.dirs",
+            format!("more than {DIRS_MAX} directories"),
+        );
         for (nth, dir) in storage.dirs.iter().enumerate() {
             let shown = dir.display();
-            self.require(dir.is_absolute(), "storage.dirs", format!("{shown} is not an absolute path"));
-            self.require(!storage.dirs[..nth].contains(dir), "storage.dirs", format!("{shown} is named twice"));
+            self.require(
+                dir.is_absolute(),
+                "storage.dirs",
+                format!("{shown} is not an absolute path"),
+            );
+            self.require(
+                !storage.dirs[..nth].contains(dir),
+                "storage.dirs",
+                format!("{shown} is named twice"),
+            );
         }
         for dir in &storage.plain_dirs {
             self.require(
@@ -144,8 +185,10 @@ impl Findings {
         self.check_percent("storage.full_percent", storage.full_percent);
         self.check_percent("storage.warn_percent", storage.warn_percent);
         self.check_percent("storage.compact_garbage_percent", storage.compact_garbage_percent);
-        for (key, rate) in [("storage.scrub_rate", storage.scrub_rate), ("storage.compact_rate", storage.compact_rate)]
-        {
+        for (key, rate) in [
+            ("storage.scrub_rate", storage.scrub_rate),
+            ("storage.compact_rate", storage.compact_rate),
+        ] {
             let why = format!("must be at least {}/s", ByteSize(MAINTENANCE_RATE_MIN));
             self.require(rate.0 >= MAINTENANCE_RATE_MIN, key, why);
         }

@@ -166,7 +166,8 @@ impl Default for NodeConfig {
     fn default() -> Self {
         let dirs = directories::ProjectDirs::from("", "", "v-stack");
         Self {
-            data_dir: dirs.map_or_else(|| PathBuf::from("/var/lib/vsd"), |dirs| dirs.data_dir().join("vsd")),
+            data_dir: dirs
+                .map_or_else(|| PathBuf::from("/var/lib/vsd"), |dirs| dirs.data_dir().join("vsd")),
             marker_dir: PathBuf::new(),
             roles: Role::ALL.to_vec(),
             listen: SocketAddr::from(([127, 0, 0, 1], vs_core::limit::DEFAULT_PORT)),
@@ -183,7 +184,9 @@ impl NodeConfig {
     #[must_use]
     pub fn advertised_addr(&self) -> String {
         match self.advertise.as_str() {
-            "" if self.listen.ip().is_unspecified() => format!("{}:{}", *REACHABLE_HOST, self.listen.port()),
+            "" if self.listen.ip().is_unspecified() => {
+                format!("{}:{}", *REACHABLE_HOST, self.listen.port())
+            }
             "" => self.listen.to_string(),
             named => named.to_owned(),
         }
@@ -217,7 +220,10 @@ impl Default for LogConfig {
 
 impl Default for MetadataConfig {
     fn default() -> Self {
-        Self { snapshot_entries: 20_000, upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)) }
+        Self {
+            snapshot_entries: 20_000,
+            upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)),
+        }
     }
 }
 
@@ -266,7 +272,13 @@ pub(crate) fn node_spec(config: &Config) -> NodeSpec {
     NodeSpec {
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
-        roles: config.node.roles.iter().copied().filter(|role| Role::REGISTERED.contains(role)).collect(),
+        roles: config
+            .node
+            .roles
+            .iter()
+            .copied()
+            .filter(|role| Role::REGISTERED.contains(role))
+            .collect(),
         version: NodeSpec::own_version(),
     }
 }
@@ -277,7 +289,9 @@ impl Config {
     pub fn keys() -> Vec<String> {
         let table = toml::Table::try_from(Self::default()).expect("the defaults are TOML");
         let section = |(section, keys): (String, toml::Value)| match keys {
-            toml::Value::Table(keys) => keys.into_iter().map(|(key, _)| format!("{section}.{key}")).collect(),
+            toml::Value::Table(keys) => {
+                keys.into_iter().map(|(key, _)| format!("{section}.{key}")).collect()
+            }
             _ => Vec::new(),
         };
         table.into_iter().flat_map(section).collect()
@@ -301,7 +315,9 @@ impl Config {
     pub(crate) fn web_url(&self) -> String {
         match self.gateway.http_listen.parse::<SocketAddr>() {
             _ if !self.gateway.url.is_empty() => self.gateway.url.trim_end_matches('/').to_owned(),
-            Ok(plain) if plain.ip().is_unspecified() => format!("http://{}:{}", *REACHABLE_HOST, plain.port()),
+            Ok(plain) if plain.ip().is_unspecified() => {
+                format!("http://{}:{}", *REACHABLE_HOST, plain.port())
+            }
             Ok(plain) => format!("http://{plain}"),
             Err(_) => format!("https://{}", self.node.advertised_addr()),
         }
@@ -309,6 +325,10 @@ impl Config {
 
     /// The directories of chunks.
     pub(crate) fn chunk_dirs(&self) -> Vec<PathBuf> {
-        if self.storage.dirs.is_empty() { vec![self.node.data_dir.join("chunks")] } else { self.storage.dirs.clone() }
+        if self.storage.dirs.is_empty() {
+            vec![self.node.data_dir.join("chunks")]
+        } else {
+            self.storage.dirs.clone()
+        }
     }
 }

@@ -32,14 +32,17 @@ impl Config {
             values.add_file(path)?;
         }
         for (name, text) in &sources.environment {
-            let Some(key) = Self::keys().into_iter().find(|key| env_var_name(key) == *name) else { continue };
+            let Some(key) = Self::keys().into_iter().find(|key| env_var_name(key) == *name) else {
+                continue;
+            };
             values.add(&key, parse_value(&key, text), format!("{name}: "));
         }
         for (key, text) in &sources.overrides {
             values.add(key, parse_value(key, text), String::new());
         }
         let Values { table, places, mut mistakes } = values;
-        let mut config: Self = table.try_into().map_err(|error: toml::de::Error| config_error(error.message()))?;
+        let mut config: Self =
+            table.try_into().map_err(|error: toml::de::Error| config_error(error.message()))?;
         config.expand_home();
         for (key, why) in wrong_values(&config) {
             mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
@@ -47,15 +50,21 @@ impl Config {
         match &mistakes[..] {
             [] => Ok(config),
             [only] => Err(config_error(only)),
-            all => Err(all.iter().fold(config_error(&format!("{} mistakes", all.len())), Failure::because)),
+            all => Err(all
+                .iter()
+                .fold(config_error(&format!("{} mistakes", all.len())), Failure::because)),
         }
     }
 
     /// Replaces a leading `~` in paths, as a shell does.
     fn expand_home(&mut self) {
         let Some(home) = std::env::home_dir() else { return };
-        let paths =
-            [&mut self.node.data_dir, &mut self.node.marker_dir, &mut self.media.ffmpeg, &mut self.media.ffprobe];
+        let paths = [
+            &mut self.node.data_dir,
+            &mut self.node.marker_dir,
+            &mut self.media.ffmpeg,
+            &mut self.media.ffprobe,
+        ];
         for path in paths.into_iter().chain(&mut self.storage.dirs) {
             // earlier builds made a folder named `~`, and a library in it stays in use
             if let Ok(below) = path.strip_prefix("~")
@@ -81,14 +90,18 @@ impl Values {
         let text = read(path)?;
         let file: Table = toml::from_str(&text).map_err(|error| {
             let failure = config_error(&format!("{}: {}", path.display(), error.message()));
-            error.to_string().lines().filter(|line| !line.trim().is_empty()).fold(failure, Failure::because)
+            error
+                .to_string()
+                .lines()
+                .filter(|line| !line.trim().is_empty())
+                .fold(failure, Failure::because)
         })?;
         let mut entries = Vec::new();
         for (section, value) in file {
             match value {
-                Value::Table(keys) => {
-                    entries.extend(keys.into_iter().map(|(name, value)| (format!("{section}.{name}"), value)))
-                }
+                Value::Table(keys) => entries.extend(
+                    keys.into_iter().map(|(name, value)| (format!("{section}.{name}"), value)),
+                ),
                 value => entries.push((section, value)),
             }
         }
@@ -114,7 +127,11 @@ impl Values {
         let mut table = self.table.clone();
         let keys = table.entry(section).or_insert_with(|| Table::new().into());
         keys.as_table_mut().ok_or("not a section")?.insert(name.to_owned(), value);
-        table.clone().try_into::<Config>().map(|_| table).map_err(|error| error.message().to_owned())
+        table
+            .clone()
+            .try_into::<Config>()
+            .map(|_| table)
+            .map_err(|error| error.message().to_owned())
     }
 }
 
@@ -134,9 +151,18 @@ fn parse_value(key: &str, text: &str) -> Result<Value, String> {
     let (section, name) = split_known(key)?;
     let defaults = Table::try_from(Config::default()).map_err(|error| error.to_string())?;
     Ok(match &defaults[section][name] {
-        Value::Integer(_) => Value::Integer(text.parse().map_err(|_| format!("`{text}` is not a number"))?),
-        Value::Boolean(_) => Value::Boolean(text.parse().map_err(|_| format!("`{text}` is neither true nor false"))?),
-        Value::Array(_) => text.split(',').map(str::trim).filter(|item| !item.is_empty()).collect::<Vec<_>>().into(),
+        Value::Integer(_) => {
+            Value::Integer(text.parse().map_err(|_| format!("`{text}` is not a number"))?)
+        }
+        Value::Boolean(_) => {
+            Value::Boolean(text.parse().map_err(|_| format!("`{text}` is neither true nor false"))?)
+        }
+        Value::Array(_) => text
+            .split(',')
+            .map(str::trim)
+            .filter(|item| !item.is_empty())
+            .collect::<Vec<_>>()
+            .into(),
         _ => text.into(),
     })
 }
@@ -186,10 +212,16 @@ mod tests {
 
     const SAMPLE: &str = include_str!("../../../config/vsd.toml");
 
-    fn from(text: &str, environment: &[(&str, &str)], overrides: &[(&str, &str)]) -> Result<Config, Failure> {
+    fn from(
+        text: &str,
+        environment: &[(&str, &str)],
+        overrides: &[(&str, &str)],
+    ) -> Result<Config, Failure> {
         let file = tempfile::NamedTempFile::new().expect("a scratch file");
         std::fs::write(file.path(), text).expect("written");
-        let owned = |pairs: &[(&str, &str)]| pairs.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect();
+        let owned = |pairs: &[(&str, &str)]| {
+            pairs.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect()
+        };
         Config::load(&ConfigSources {
             file: Some(file.path().to_owned()),
             environment: owned(environment),
@@ -215,9 +247,14 @@ mod tests {
     #[test]
     fn later_sources_win() {
         let text = "[upload]\nconcurrency = 2\n[media]\nstall_timeout = \"5s\"\n";
-        let config = from(text, &[("VSD_UPLOAD_CONCURRENCY", "3"), ("VSD_OTHER", "x")], &[]).expect("valid");
-        assert_eq!((config.upload.concurrency, config.media.stall_timeout), (3, HumanDuration(Duration::from_secs(5))));
-        let config = from(text, &[("VSD_UPLOAD_CONCURRENCY", "3")], &[("upload.concurrency", "4")]).expect("valid");
+        let config =
+            from(text, &[("VSD_UPLOAD_CONCURRENCY", "3"), ("VSD_OTHER", "x")], &[]).expect("valid");
+        assert_eq!(
+            (config.upload.concurrency, config.media.stall_timeout),
+            (3, HumanDuration(Duration::from_secs(5)))
+        );
+        let config = from(text, &[("VSD_UPLOAD_CONCURRENCY", "3")], &[("upload.concurrency", "4")])
+            .expect("valid");
         assert_eq!(config.upload.concurrency, 4);
     }
 
@@ -228,18 +265,44 @@ mod tests {
             assert_eq!(failure.code, ErrorCode::Config);
             format!("{failure}")
         };
-        assert!(shown(from("[upload]\n\nconcurency = 2\n", &[], &[])).contains(":3: upload.concurency: no such key"));
-        assert!(shown(from("[upload]\nconcurrency = 0\n", &[], &[])).contains(":2: upload.concurrency"));
-        assert!(shown(from("[media]\nmemory_max = \"much\"\n", &[], &[])).contains(":2: media.memory_max"));
-        assert!(shown(from("", &[("VSD_UPLOAD_CONCURRENCY", "many")], &[])).contains("VSD_UPLOAD_CONCURRENCY"));
+        assert!(
+            shown(from("[upload]\n\nconcurency = 2\n", &[], &[]))
+                .contains(":3: upload.concurency: no such key")
+        );
+        assert!(
+            shown(from("[upload]\nconcurrency = 0\n", &[], &[])).contains(":2: upload.concurrency")
+        );
+        assert!(
+            shown(from("[media]\nmemory_max = \"much\"\n", &[], &[]))
+                .contains(":2: media.memory_max")
+        );
+        assert!(
+            shown(from("", &[("VSD_UPLOAD_CONCURRENCY", "many")], &[]))
+                .contains("VSD_UPLOAD_CONCURRENCY")
+        );
         assert!(shown(from("", &[], &[("upload.nonsense", "1")])).contains("no such key"));
-        assert!(shown(from("", &[], &[("media.stall_timeout", "5")])).contains("media.stall_timeout"));
-        assert!(shown(from("[upload]\nspool_full_percent = 97\n", &[], &[])).contains("above storage.full_percent"));
-        assert!(shown(from("[storage]\nwarn_percent = 100\n", &[], &[])).contains(":2: storage.warn_percent"));
-        assert!(shown(from("[storage]\ndirs = [\"/a\", \"b\"]\n", &[], &[])).contains("b is not an absolute path"));
+        assert!(
+            shown(from("", &[], &[("media.stall_timeout", "5")])).contains("media.stall_timeout")
+        );
+        assert!(
+            shown(from("[upload]\nspool_full_percent = 97\n", &[], &[]))
+                .contains("above storage.full_percent")
+        );
+        assert!(
+            shown(from("[storage]\nwarn_percent = 100\n", &[], &[]))
+                .contains(":2: storage.warn_percent")
+        );
+        assert!(
+            shown(from("[storage]\ndirs = [\"/a\", \"b\"]\n", &[], &[]))
+                .contains("b is not an absolute path")
+        );
         assert!(shown(from("", &[], &[("storage.dirs", "/a,/a")])).contains("named twice"));
-        assert!(shown(from("", &[], &[("storage.scrub_rate", "10MiB")])).contains("storage.scrub_rate"));
-        assert!(shown(from("", &[], &[("storage.compact_rate", "1B/s")])).contains("at least 64KiB/s"));
+        assert!(
+            shown(from("", &[], &[("storage.scrub_rate", "10MiB")])).contains("storage.scrub_rate")
+        );
+        assert!(
+            shown(from("", &[], &[("storage.compact_rate", "1B/s")])).contains("at least 64KiB/s")
+        );
         assert!(shown(from("", &[], &[("storage.scrub_interval", "31d")])).contains("at most 30d"));
     }
 }

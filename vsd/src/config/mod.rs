@@ -10,7 +10,8 @@ mod load;
 mod units;
 
 pub use keys::{
-    Config, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig, StorageConfig, UploadConfig,
+    Config, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig,
+    StorageConfig, UploadConfig,
 };
 pub(crate) use keys::{node_spec, parse_network};
 pub(crate) use load::environment;

@@ -62,6 +62,8 @@ impl Serialize for HumanDuration {
 
 impl<'de> Deserialize<'de> for HumanDuration {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        unit::parse_duration(&String::deserialize(deserializer)?).map(Self).map_err(D::Error::custom)
+        unit::parse_duration(&String::deserialize(deserializer)?)
+            .map(Self)
+            .map_err(D::Error::custom)
     }
 }

@@ -1,6 +1,8 @@
 //! Nodes, consensus, jobs and totals as JSON: once, or as server-sent events whenever they change.
 
-use std::{collections::HashMap, convert::Infallible, sync::atomic::Ordering::Relaxed, time::Duration};
+use std::{
+    collections::HashMap, convert::Infallible, sync::atomic::Ordering::Relaxed, time::Duration,
+};
 
 use axum::{
     extract::State,
@@ -61,7 +63,10 @@ pub(super) async fn consensus(State(gateway): Shared) -> Reply {
     json_reply(ClusterRow::new(&gateway.services.meta.cluster_state()))
 }
 
-pub(super) async fn redundancy(State(gateway): Shared, Params(Paging { limit, page_token }): Params<Paging>) -> Reply {
+pub(super) async fn redundancy(
+    State(gateway): Shared,
+    Params(Paging { limit, page_token }): Params<Paging>,
+) -> Reply {
     let page = gateway
         .services
         .list_redundancies(v1::ListRedundancyRequest { limit, page_token, ..Default::default() })
@@ -69,8 +74,14 @@ pub(super) async fn redundancy(State(gateway): Shared, Params(Paging { limit, pa
     json_reply(list_json(page.items.iter().map(RedundancyRow::new), &page.next_page_token))
 }
 
-pub(super) async fn jobs(State(gateway): Shared, Params(Paging { limit, page_token }): Params<Paging>) -> Reply {
-    let page = gateway.services.jobs(v1::ListJobsRequest { limit, page_token, ..Default::default() }).await?;
+pub(super) async fn jobs(
+    State(gateway): Shared,
+    Params(Paging { limit, page_token }): Params<Paging>,
+) -> Reply {
+    let page = gateway
+        .services
+        .jobs(v1::ListJobsRequest { limit, page_token, ..Default::default() })
+        .await?;
     json_reply(list_json(page.items.iter().map(JobRow::new), &page.next_page_token))
 }
 
@@ -78,8 +89,8 @@ pub(super) async fn health(State(gateway): Shared) -> Reply {
     let has_quorum = gateway.services.meta.read().await.is_ok();
     let status = gateway.services.build_status(Consistency::Stale).await?;
     let (_, catalog) = gateway.services.meta.catalog().await.map_err(Failure::from)?;
-    let is_degraded =
-        catalog.assets().any(|(_, asset, _)| asset.is_damaged) || status.nodes.iter().any(|node| node.state == "down");
+    let is_degraded = catalog.assets().any(|(_, asset, _)| asset.is_damaged)
+        || status.nodes.iter().any(|node| node.state == "down");
     let (code, word) = match (has_quorum, is_degraded) {
         (false, _) => (StatusCode::SERVICE_UNAVAILABLE, "no_quorum"),
         (true, true) => (StatusCode::OK, "degraded"),
@@ -98,8 +109,11 @@ pub(super) async fn health(State(gateway): Shared) -> Reply {
 
 impl Gateway {
     pub(super) async fn open_jobs(&self) -> Option<Vec<v1::Job>> {
-        let request =
-            v1::ListJobsRequest { consistency: Consistency::Stale.into(), limit: PAGE_ITEMS_MAX, ..Default::default() };
+        let request = v1::ListJobsRequest {
+            consistency: Consistency::Stale.into(),
+            limit: PAGE_ITEMS_MAX,
+            ..Default::default()
+        };
         let page = timeout(LEADER_TIMEOUT, self.services.jobs(request)).await.ok()?.ok()?;
         Some(page.items.into_iter().filter(|job| job.ended_at_ms.is_none()).collect())
     }
@@ -127,14 +141,19 @@ impl Gateway {
 
 pub(super) async fn events(State(gateway): Shared) -> Reply {
     let slot = gateway.event_slots.clone().try_acquire_owned();
-    let slot = slot.map_err(|_| Failure::new(ErrorCode::Busy, "too many clients follow the events of this node"))?;
+    let slot = slot.map_err(|_| {
+        Failure::new(ErrorCode::Busy, "too many clients follow the events of this node")
+    })?;
     let (sender, events) = mpsc::channel::<Result<_, Infallible>>(1);
     tokio::spawn(REQUEST.scope(this_request(), async move {
-        let (_slot, mut sent, mut shutdown) = (slot, HashMap::new(), gateway.services.shutdown.clone());
+        let (_slot, mut sent, mut shutdown) =
+            (slot, HashMap::new(), gateway.services.shutdown.clone());
         while !sender.is_closed() {
             for (name, value) in gateway.watched().await {
                 if let Some(value) = value.filter(|value| sent.get(name) != Some(value)) {
-                    drop(sender.send(Ok(Event::default().event(name).data(value.to_string()))).await);
+                    drop(
+                        sender.send(Ok(Event::default().event(name).data(value.to_string()))).await,
+                    );
                     sent.insert(name, value);
                 }
             }

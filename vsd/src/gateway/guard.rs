@@ -71,8 +71,11 @@ impl AllowedNames {
             && !contains(&self.own, &name)
             && !contains(&self.configured, &name)
         {
-            return Err(Failure::new(ErrorCode::Denied, format!("this library does not answer to the name `{name}`"))
-                .hint("use its IP address, or add the name to gateway.hosts"));
+            return Err(Failure::new(
+                ErrorCode::Denied,
+                format!("this library does not answer to the name `{name}`"),
+            )
+            .hint("use its IP address, or add the name to gateway.hosts"));
         }
         let Some(origin) = header_text(request.headers(), header::ORIGIN) else { return Ok(None) };
         let site = origin.split_once("://").unwrap_or_default().1;
@@ -83,42 +86,64 @@ impl AllowedNames {
         {
             return Ok(None);
         }
-        if contains(&self.cors_origins, origin) || (request.method() == Method::GET && self.is_node(site)) {
+        if contains(&self.cors_origins, origin)
+            || (request.method() == Method::GET && self.is_node(site))
+        {
             return Ok(request.headers().get(header::ORIGIN).cloned());
         }
-        Err(Failure::new(ErrorCode::Denied, format!("pages of `{origin}` may not use this library"))
-            .hint("add it to gateway.cors_origins"))
+        Err(Failure::new(
+            ErrorCode::Denied,
+            format!("pages of `{origin}` may not use this library"),
+        )
+        .hint("add it to gateway.cors_origins"))
     }
 
     /// The page of a gateway that has died goes on playing here.
     fn is_node(&self, site: &str) -> bool {
         let numeric = site.strip_prefix("localhost:").map(|port| format!("127.0.0.1:{port}"));
-        let is_it = |node: &v1::NodeInfo| node.addr.eq_ignore_ascii_case(site) || numeric.as_ref() == Some(&node.addr);
+        let is_it = |node: &v1::NodeInfo| {
+            node.addr.eq_ignore_ascii_case(site) || numeric.as_ref() == Some(&node.addr)
+        };
         self.cluster.borrow().nodes.iter().any(|node| node.state != "out" && is_it(node))
     }
 }
 
 pub(crate) fn host_of(request: &Request) -> Option<&str> {
-    request.uri().authority().map(Authority::as_str).or(header_text(request.headers(), header::HOST))
+    request
+        .uri()
+        .authority()
+        .map(Authority::as_str)
+        .or(header_text(request.headers(), header::HOST))
 }
 
 pub(crate) fn name_of(host: &str) -> String {
-    host.parse::<Authority>().map(|host| host.host().trim_end_matches('.').to_owned()).unwrap_or_default()
+    host.parse::<Authority>()
+        .map(|host| host.host().trim_end_matches('.').to_owned())
+        .unwrap_or_default()
 }
 
 fn contains(names: &[String], name: &str) -> bool {
     !name.is_empty() && names.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
-pub(super) async fn guard(State(names): State<Arc<AllowedNames>>, request: Request, next: Next) -> Response {
-    let is_preflight =
-        request.method() == Method::OPTIONS && request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD);
+pub(super) async fn guard(
+    State(names): State<Arc<AllowedNames>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let is_preflight = request.method() == Method::OPTIONS
+        && request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD);
     let mut response = match names.check(&request) {
         Err(failure) => Problem::from(failure).into_response(),
         Ok(None) => next.run(request).await,
         Ok(Some(origin)) => {
-            let response = if is_preflight { StatusCode::NO_CONTENT.into_response() } else { next.run(request).await };
-            ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)], CORS_HEADERS, response).into_response()
+            let response = if is_preflight {
+                StatusCode::NO_CONTENT.into_response()
+            } else {
+                next.run(request).await
+            };
+            ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)], CORS_HEADERS, response)
+                .into_response()
         }
     };
     for (name, value) in DEFAULT_HEADERS {

@@ -86,7 +86,11 @@ pub(super) fn interrupted(why: impl ToString) -> Problem {
 /// Fails the body of a client that has gone, which would keep its connection and its memory.
 pub(super) async fn limit_idle_time(request: Request) -> Request {
     request.map(|body| {
-        Body::from_stream(body.into_data_stream().timeout(BODY_IDLE).map(|read| read.map_err(axum::Error::new)?))
+        Body::from_stream(
+            body.into_data_stream()
+                .timeout(BODY_IDLE)
+                .map(|read| read.map_err(axum::Error::new)?),
+        )
     })
 }
 

@@ -77,7 +77,11 @@ impl Media {
             let list = lists.entry(part.track.clone()).or_default();
             for &chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
                 let start = list.last().map_or(0, |last| last.bytes.end);
-                list.push(ListedChunk { bytes: start..start + u64::from(chunk.bytes), chunk, part: part.clone() });
+                list.push(ListedChunk {
+                    bytes: start..start + u64::from(chunk.bytes),
+                    chunk,
+                    part: part.clone(),
+                });
             }
         }
         Ok(lists)
@@ -95,7 +99,9 @@ impl Media {
         let presentation = self.presentation.as_ref().ok_or_else(not_indexed)?;
         if presentation.streams.is_empty() {
             let hint = format!("see why: `vsctl show {}`", self.reader.manifest().id);
-            return Err(Failure::new(ErrorCode::Conflict, "the video has no tracks to play").hint(hint));
+            return Err(
+                Failure::new(ErrorCode::Conflict, "the video has no tracks to play").hint(hint)
+            );
         }
         Ok(presentation)
     }
@@ -108,8 +114,10 @@ impl Media {
             ..list.partition_point(|at| at.bytes.start < range.end);
         let read = move |no: usize| {
             let (listed, media) = (media.chunk_lists[&name][no].clone(), media.clone());
-            let within =
-                |at: u64| usize::try_from(at.min(listed.bytes.end).saturating_sub(listed.bytes.start)).unwrap_or(0);
+            let within = |at: u64| {
+                usize::try_from(at.min(listed.bytes.end).saturating_sub(listed.bytes.start))
+                    .unwrap_or(0)
+            };
             let slice = within(range.start)..within(range.end);
             async move { Ok(media.chunk(&listed).await?.slice(slice)) }
         };
@@ -119,7 +127,10 @@ impl Media {
     /// Whole fragments, with the times that go with the patched init segment.
     pub(super) fn read_fragments(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
         let (mut retimer, _) = Retimer::new(&track.init);
-        self.read(track, range).map_ok(move |bytes| stream::iter(retimer.push(bytes)).map(Ok)).try_flatten().boxed()
+        self.read(track, range)
+            .map_ok(move |bytes| stream::iter(retimer.push(bytes)).map(Ok))
+            .try_flatten()
+            .boxed()
     }
 
     /// Subtitles or a poster.

@@ -74,9 +74,13 @@ fn routes() -> Vec<(&'static str, &'static str, MethodRouter<Arc<Gateway>>)> {
 }
 
 pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
-    let router = routes().into_iter().fold(Router::new(), |router, (_, path, handler)| router.route(path, handler));
+    let router = routes()
+        .into_iter()
+        .fold(Router::new(), |router, (_, path, handler)| router.route(path, handler));
     let router = router
-        .fallback(async || Problem::from(not_found("such page").hint("/openapi.json lists the routes")))
+        .fallback(async || {
+            Problem::from(not_found("such page").hint("/openapi.json lists the routes"))
+        })
         .method_not_allowed_fallback(async || {
             Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
         })
@@ -86,7 +90,10 @@ pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
 
 /// Answers with the [`Problem`] among the extensions of a request, as a route would.
 pub(crate) fn refusals(gateway: Arc<Gateway>) -> Router {
-    with_guard(Router::new().fallback(async |Extension(problem): Extension<Problem>| problem), gateway)
+    with_guard(
+        Router::new().fallback(async |Extension(problem): Extension<Problem>| problem),
+        gateway,
+    )
 }
 
 fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
@@ -111,12 +118,18 @@ mod tests {
             serde_json::from_value(file["paths"].take()).expect("paths");
         let described: BTreeSet<_> = paths
             .iter()
-            .flat_map(|(path, methods)| methods.keys().map(|method| (method.as_str(), path.as_str())))
+            .flat_map(|(path, methods)| {
+                methods.keys().map(|method| (method.as_str(), path.as_str()))
+            })
             .collect();
         let of_every_node = [("get", "/metrics"), ("get", "/healthz")];
         assert_eq!(
             described,
-            routes().into_iter().map(|(method, path, _)| (method, path)).chain(of_every_node).collect()
+            routes()
+                .into_iter()
+                .map(|(method, path, _)| (method, path))
+                .chain(of_every_node)
+                .collect()
         );
     }
 }

@@ -107,7 +107,9 @@ impl Gateway {
             ffmpeg: FfmpegRunner::new(config.media.clone()),
             chunks: Arc::new(chunks),
             thumbnails: cache(small, Bytes::len).build(),
-            media: cache(small, |media: &Arc<Media>| media.memory_bytes()).time_to_live(MEDIA_TTL).build(),
+            media: cache(small, |media: &Arc<Media>| media.memory_bytes())
+                .time_to_live(MEDIA_TTL)
+                .build(),
             served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
             thumbnail_slots: Semaphore::new(THUMBNAILS_AT_ONCE),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
@@ -118,7 +120,10 @@ impl Gateway {
     /// The newest state if there is a quorum, and otherwise this node's. Stale reads are as new as that afterwards.
     pub(super) async fn catch_up(&self) -> StateRead {
         let has_leader = self.services.meta.watch_cluster_state().borrow().leader.is_some();
-        let newest = self.services.state(if has_leader { Consistency::Linearizable } else { Consistency::Stale }).await;
+        let newest = self
+            .services
+            .state(if has_leader { Consistency::Linearizable } else { Consistency::Stale })
+            .await;
         newest.map_or_else(|_| self.services.meta.local(), |(state, _)| state)
     }
 
@@ -127,15 +132,19 @@ impl Gateway {
         let (video, asset) = find_listed(&state.view(), name)?;
         let key = (video.id, asset.id, asset.version, asset.tracks.len());
         let load = async {
-            let manifest = VideoManifest::load_from(&self.client, &video.id.to_string(), true, CALL_TIMEOUT).await?;
+            let manifest =
+                VideoManifest::load_from(&self.client, &video.id.to_string(), true, CALL_TIMEOUT)
+                    .await?;
             if manifest.asset != asset.id {
                 return Err(Failure::new(ErrorCode::Busy, "the video was just uploaded again"));
             }
             let served_bytes = self.served_bytes.entry(video.id).or_default().await.into_value();
             tokio::task::block_in_place(|| {
                 Ok(Arc::new(Media {
-                    presentation: Presentation::load(&state.view(), &asset).map_err(internal_error)?,
-                    chunk_lists: Media::list_chunks(&state.view(), &asset).map_err(internal_error)?,
+                    presentation: Presentation::load(&state.view(), &asset)
+                        .map_err(internal_error)?,
+                    chunk_lists: Media::list_chunks(&state.view(), &asset)
+                        .map_err(internal_error)?,
                     tracks: asset.tracks,
                     reader: VideoReader::new(manifest, true),
                     chunks: self.chunks.clone(),
@@ -147,10 +156,20 @@ impl Gateway {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let cached = self.chunks.cache.weighted_size() + self.thumbnails.weighted_size() + self.media.weighted_size();
+        let cached = self.chunks.cache.weighted_size()
+            + self.thumbnails.weighted_size()
+            + self.media.weighted_size();
         [
-            ("served_bytes_total", "Bytes of videos sent to players.", self.chunks.served_bytes.load(Relaxed)),
-            ("fetched_bytes_total", "Bytes of chunks that the cache lacked.", self.chunks.fetched_bytes.load(Relaxed)),
+            (
+                "served_bytes_total",
+                "Bytes of videos sent to players.",
+                self.chunks.served_bytes.load(Relaxed),
+            ),
+            (
+                "fetched_bytes_total",
+                "Bytes of chunks that the cache lacked.",
+                self.chunks.fetched_bytes.load(Relaxed),
+            ),
             ("cache_bytes", "Bytes in the cache.", cached),
         ]
         .into_iter()

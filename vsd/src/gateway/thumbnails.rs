@@ -34,7 +34,11 @@ use super::{
     state::{Gateway, Shared},
 };
 
-pub(super) async fn poster(State(gateway): Shared, InPath(id): InPath, headers: HeaderMap) -> Reply {
+pub(super) async fn poster(
+    State(gateway): Shared,
+    InPath(id): InPath,
+    headers: HeaderMap,
+) -> Reply {
     let media = gateway.open(gateway.catch_up().await, &id).await?;
     let track = poster_source(&media)?;
     let etag = format!("\"{}\"", track_version(track));
@@ -52,13 +56,19 @@ pub(super) async fn poster(State(gateway): Shared, InPath(id): InPath, headers: 
 pub(super) async fn terminal_poster(State(gateway): Shared, InPath(id): InPath) -> Reply {
     let media = gateway.open(gateway.catch_up().await, &id).await?;
     let track = poster_source(&media)?;
-    let (input, (input_args, output_args)) = (gateway.poster(&media, track).await?, thumbnails::terminal_poster_args());
-    let small = gateway.convert(track, "ppm", input_args, stream::iter([Ok(input)]).boxed(), &output_args).await?;
+    let (input, (input_args, output_args)) =
+        (gateway.poster(&media, track).await?, thumbnails::terminal_poster_args());
+    let small = gateway
+        .convert(track, "ppm", input_args, stream::iter([Ok(input)]).boxed(), &output_args)
+        .await?;
     Ok(typed("image/x-portable-pixmap", small))
 }
 
 fn poster_source(media: &Media) -> Result<&Track, Failure> {
-    media.first(TrackKind::Poster).or(media.first(TrackKind::Video)).ok_or_else(|| not_found("picture in this video"))
+    media
+        .first(TrackKind::Poster)
+        .or(media.first(TrackKind::Video))
+        .ok_or_else(|| not_found("picture in this video"))
 }
 
 impl Gateway {
@@ -78,8 +88,11 @@ impl Gateway {
         name: &str,
         recipe: Recipe,
     ) -> Result<Bytes, Failure> {
-        let fragments: Vec<_> = recipe.ranges.into_iter().map(|range| media.read_fragments(track, range)).collect();
-        let input = stream::iter([Ok(Retimer::new(&track.init).1)]).chain(stream::iter(fragments).flatten()).boxed();
+        let fragments: Vec<_> =
+            recipe.ranges.into_iter().map(|range| media.read_fragments(track, range)).collect();
+        let input = stream::iter([Ok(Retimer::new(&track.init).1)])
+            .chain(stream::iter(fragments).flatten())
+            .boxed();
         self.convert(track, name, recipe.input_args, input, &recipe.output_args).await
     }
 
@@ -107,7 +120,11 @@ impl Gateway {
                     image.extend_from_slice(&bytes);
                 }
                 process.wait().await?;
-                if image.is_empty() { Err(not_found("picture at this time")) } else { Ok(image.into()) }
+                if image.is_empty() {
+                    Err(not_found("picture at this time"))
+                } else {
+                    Ok(image.into())
+                }
             };
             try_join(feeding, reading).await.map(|((), image)| image)
         };

@@ -36,16 +36,26 @@ pub(super) async fn check_version(request: Request, next: Next) -> Response {
     {
         next.run(request).await
     } else {
-        Problem(StatusCode::PRECONDITION_FAILED, invalid(format!("the header `Tus-Resumable: {VERSION}` is missing")))
-            .into_response()
+        Problem(
+            StatusCode::PRECONDITION_FAILED,
+            invalid(format!("the header `Tus-Resumable: {VERSION}` is missing")),
+        )
+        .into_response()
     };
-    ([("tus-resumable", VERSION), ("tus-version", VERSION), ("cache-control", "no-store")], response).into_response()
+    (
+        [("tus-resumable", VERSION), ("tus-version", VERSION), ("cache-control", "no-store")],
+        response,
+    )
+        .into_response()
 }
 
 pub(super) async fn describe() -> impl IntoResponse {
     (
         StatusCode::NO_CONTENT,
-        [("tus-extension", "creation,termination,checksum"), ("tus-checksum-algorithm", "sha1,sha256")],
+        [
+            ("tus-extension", "creation,termination,checksum"),
+            ("tus-checksum-algorithm", "sha1,sha256"),
+        ],
     )
 }
 
@@ -55,21 +65,34 @@ pub(super) async fn create(State(gateway): Shared, headers: HeaderMap) -> Reply 
         return Err(Failure::new(ErrorCode::MediaRejected, "the file is empty").into());
     }
     let mut fields = HashMap::new();
-    for pair in header_text(&headers, "upload-metadata").unwrap_or_default().split(',').map(str::trim) {
+    for pair in
+        header_text(&headers, "upload-metadata").unwrap_or_default().split(',').map(str::trim)
+    {
         let (key, value) = pair.split_once(' ').unwrap_or((pair, ""));
-        let value =
-            BASE64_STANDARD.decode(value).map_err(|_| invalid(format!("`{key}` of Upload-Metadata is not Base64")))?;
+        let value = BASE64_STANDARD
+            .decode(value)
+            .map_err(|_| invalid(format!("`{key}` of Upload-Metadata is not Base64")))?;
         fields.insert(key.to_owned(), String::from_utf8_lossy(&value).into_owned());
     }
-    Ok((StatusCode::CREATED, [(header::LOCATION, gateway.begin_upload(fields, size).await?.url())]).into_response())
+    Ok((StatusCode::CREATED, [(header::LOCATION, gateway.begin_upload(fields, size).await?.url())])
+        .into_response())
 }
 
 pub(super) async fn offset(State(gateway): Shared, InPath(id): InPath) -> Reply {
     let mut upload = gateway.find_upload(&id).await?;
-    Ok([("upload-offset", settled_offset(&mut upload).await?), ("upload-length", upload.session.size)].into_response())
+    Ok([
+        ("upload-offset", settled_offset(&mut upload).await?),
+        ("upload-length", upload.session.size),
+    ]
+    .into_response())
 }
 
-pub(super) async fn append(State(gateway): Shared, InPath(id): InPath, headers: HeaderMap, mut body: Body) -> Reply {
+pub(super) async fn append(
+    State(gateway): Shared,
+    InPath(id): InPath,
+    headers: HeaderMap,
+    mut body: Body,
+) -> Reply {
     if header_text(&headers, header::CONTENT_TYPE) != Some("application/offset+octet-stream") {
         return Err(Problem(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
@@ -77,9 +100,14 @@ pub(super) async fn append(State(gateway): Shared, InPath(id): InPath, headers: 
         ));
     }
     let mut upload = gateway.find_upload(&id).await?;
-    let (offset, claimed) = (settled_offset(&mut upload).await?, number(&headers, "upload-offset")?);
+    let (offset, claimed) =
+        (settled_offset(&mut upload).await?, number(&headers, "upload-offset")?);
     if offset != claimed {
-        return Err(Failure::new(ErrorCode::WrongOffset, format!("the upload is at {offset}, not at {claimed}")).into());
+        return Err(Failure::new(
+            ErrorCode::WrongOffset,
+            format!("the upload is at {offset}, not at {claimed}"),
+        )
+        .into());
     }
     let _memory;
     if let Some(checksum) = header_text(&headers, "upload-checksum") {
@@ -87,7 +115,8 @@ pub(super) async fn append(State(gateway): Shared, InPath(id): InPath, headers: 
         body = verified(body, checksum).await?.into();
     }
     upload.append(body.into_data_stream()).await?;
-    Ok((StatusCode::NO_CONTENT, [("upload-offset", settled_offset(&mut upload).await?)]).into_response())
+    Ok((StatusCode::NO_CONTENT, [("upload-offset", settled_offset(&mut upload).await?)])
+        .into_response())
 }
 
 pub(super) async fn terminate(State(gateway): Shared, InPath(id): InPath) -> Reply {
@@ -99,9 +128,10 @@ pub(super) async fn terminate(State(gateway): Shared, InPath(id): InPath) -> Rep
 async fn settled_offset(upload: &mut Upload) -> Result<u64, Problem> {
     let (offset, size) = (upload.session.durable_offset, upload.session.size);
     match upload.session.state() {
-        SessionState::Aborted => {
-            Err(Problem(StatusCode::GONE, not_found("such upload").because("it was cancelled or has expired")))
-        }
+        SessionState::Aborted => Err(Problem(
+            StatusCode::GONE,
+            not_found("such upload").because("it was cancelled or has expired"),
+        )),
         SessionState::Receiving if offset < size || size == 0 => Ok(offset),
         SessionState::Receiving => Ok(upload.finish(size).await.map(|()| size)?),
         _ => Ok(size),
@@ -112,19 +142,29 @@ async fn verified(body: Body, checksum: &str) -> Result<Bytes, Problem> {
     let (algorithm, expected) = match checksum.split_once(' ') {
         Some(("sha1", expected)) => (&digest::SHA1_FOR_LEGACY_USE_ONLY, expected),
         Some(("sha256", expected)) => (&digest::SHA256, expected),
-        _ => return Err(invalid("Upload-Checksum must be sha1 or sha256, a space, and Base64").into()),
+        _ => {
+            return Err(
+                invalid("Upload-Checksum must be sha1 or sha256, a space, and Base64").into()
+            );
+        }
     };
-    let read = tokio::time::timeout(CHECKED_BODY_TIMEOUT, axum::body::to_bytes(body, CHECKED_BYTES_MAX))
-        .await
-        .map_err(interrupted)?;
+    let read =
+        tokio::time::timeout(CHECKED_BODY_TIMEOUT, axum::body::to_bytes(body, CHECKED_BYTES_MAX))
+            .await
+            .map_err(interrupted)?;
     let too_long = invalid(format!("a body with a checksum has at most {CHECKED_BYTES_MAX} bytes"));
     let bytes = read.map_err(|error| match error.into_inner() {
         error if error.is::<LengthLimitError>() => Problem(StatusCode::PAYLOAD_TOO_LARGE, too_long),
         error => interrupted(error),
     })?;
-    if BASE64_STANDARD.encode(tokio::task::block_in_place(|| digest::digest(algorithm, &bytes))) != expected {
+    if BASE64_STANDARD.encode(tokio::task::block_in_place(|| digest::digest(algorithm, &bytes)))
+        != expected
+    {
         let status = StatusCode::from_u16(CHECKSUM_MISMATCH).expect("it has three digits");
-        return Err(Problem(status, Failure::new(ErrorCode::Integrity, "the body does not match Upload-Checksum")));
+        return Err(Problem(
+            status,
+            Failure::new(ErrorCode::Integrity, "the body does not match Upload-Checksum"),
+        ));
     }
     Ok(bytes)
 }

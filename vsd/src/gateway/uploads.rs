@@ -24,7 +24,10 @@ use vs_core::{error::Failure, id::UploadId, limit::APPEND_BYTES_MAX};
 use vs_wire::{failure_from_status, v1};
 
 use super::{
-    http::{InPath, Problem, Reply, header_text, interrupted, invalid, json_reply, not_found, wants_page},
+    http::{
+        InPath, Problem, Reply, header_text, interrupted, invalid, json_reply, not_found,
+        wants_page,
+    },
     state::{CALL_TIMEOUT, Gateway, Shared},
 };
 use crate::{caller::audit, upload::service::forward_as_caller};
@@ -32,7 +35,8 @@ use crate::{caller::audit, upload::service::forward_as_caller};
 /// After a restart the spool is read again for its hash.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
 const FIELD_BYTES_MAX: u64 = 64 << 10;
-const FIELDS: [&str; 7] = ["private", "title", "description", "tags", "renditions", "redundancy", "file"];
+const FIELDS: [&str; 7] =
+    ["private", "title", "description", "tags", "renditions", "redundancy", "file"];
 
 /// A session, and the node that takes its bytes.
 pub(super) struct Upload {
@@ -42,7 +46,11 @@ pub(super) struct Upload {
 
 impl Gateway {
     /// `fields` are those of the form, or the metadata of tus. A size of 0 is unknown.
-    pub(super) async fn begin_upload(&self, mut fields: HashMap<String, String>, size: u64) -> Result<Upload, Failure> {
+    pub(super) async fn begin_upload(
+        &self,
+        mut fields: HashMap<String, String>,
+        size: u64,
+    ) -> Result<Upload, Failure> {
         let mut field = |name| fields.remove(name).unwrap_or_default();
         let mut request = v1::BeginRequest {
             private: !matches!(field("private").as_str(), "" | "false" | "0"),
@@ -64,7 +72,14 @@ impl Gateway {
         forward_as_caller(&mut request);
         let begin = |client: Client, request| async move { client.upload().begin(request).await };
         self.find_upload(
-            &self.client.query(CALL_TIMEOUT, request, begin).await?.value.session.unwrap_or_default().upload,
+            &self
+                .client
+                .query(CALL_TIMEOUT, request, begin)
+                .await?
+                .value
+                .session
+                .unwrap_or_default()
+                .upload,
         )
         .await
     }
@@ -73,7 +88,9 @@ impl Gateway {
         id.parse::<UploadId>().map_err(|_| not_found(&format!("upload `{id}`")))?;
         self.services.uploader.check_owner(id).await?;
         let upload = Upload::at(self.client.client(CALL_TIMEOUT).await?, id).await?;
-        if upload.session.node == self.services.node.0 || upload.session.state() >= v1::SessionState::Ready {
+        if upload.session.node == self.services.node.0
+            || upload.session.state() >= v1::SessionState::Ready
+        {
             return Ok(upload);
         }
         Upload::at(Client::connect(&[upload.session.node_addr], CALL_TIMEOUT).await?, id).await
@@ -83,7 +100,8 @@ impl Gateway {
 impl Upload {
     async fn at(node: Client, id: &str) -> Result<Self, Failure> {
         let first = async {
-            let mut states = node.upload().watch(v1::WatchRequest { upload: id.to_owned() }).await?.into_inner();
+            let mut states =
+                node.upload().watch(v1::WatchRequest { upload: id.to_owned() }).await?.into_inner();
             states
                 .message()
                 .await?
@@ -112,7 +130,9 @@ impl Upload {
                 && let Some(slices) = body.next().await
             {
                 let mut bytes = BytesMut::new();
-                ended = slices.into_iter().try_for_each(|slice| slice.map(|slice| bytes.extend_from_slice(&slice)));
+                ended = slices
+                    .into_iter()
+                    .try_for_each(|slice| slice.map(|slice| bytes.extend_from_slice(&slice)));
                 while !bytes.is_empty() {
                     let data = bytes.split_to(bytes.len().min(APPEND_BYTES_MAX)).freeze();
                     let piece = v1::AppendRequest { upload: id.clone(), offset, data };
@@ -136,7 +156,8 @@ impl Upload {
     /// Refused unless exactly this many bytes are durable.
     pub(super) async fn finish(&mut self, size: u64) -> Result<(), Failure> {
         audit(&self.session.upload);
-        let request = v1::FinishRequest { upload: self.session.upload.clone(), size, ..Default::default() };
+        let request =
+            v1::FinishRequest { upload: self.session.upload.clone(), size, ..Default::default() };
         self.session = call(FINISH_TIMEOUT, self.node.upload().finish(request)).await?;
         Ok(())
     }
@@ -154,9 +175,12 @@ pub(super) async fn get(State(gateway): Shared, InPath(id): InPath) -> Reply {
 
 pub(super) async fn form(State(gateway): Shared, headers: HeaderMap, body: Body) -> Reply {
     let wrong = |why: &dyn ToString| {
-        invalid("the form is not valid").because(why.to_string()).hint("curl -F title=Film -F file=@film.mp4 URL")
+        invalid("the form is not valid")
+            .because(why.to_string())
+            .hint("curl -F title=Film -F file=@film.mp4 URL")
     };
-    let boundary = multer::parse_boundary(header_text(&headers, header::CONTENT_TYPE).unwrap_or_default());
+    let boundary =
+        multer::parse_boundary(header_text(&headers, header::CONTENT_TYPE).unwrap_or_default());
     let limits = SizeLimit::new().per_field(FIELD_BYTES_MAX).for_field("file", u64::MAX);
     let rules = Constraints::new().allowed_fields(FIELDS.to_vec()).size_limit(limits);
     // the parser holds all that it has not understood, and reads all that is ready
@@ -164,15 +188,22 @@ pub(super) async fn form(State(gateway): Shared, headers: HeaderMap, body: Body)
     let body = body.into_data_stream().then(|read| async {
         tokio::task::yield_now().await;
         let bytes = read.map_err(invalid)?;
-        if held.fetch_add(bytes.len(), Relaxed) > held_max { Err(invalid("a part has no end")) } else { Ok(bytes) }
+        if held.fetch_add(bytes.len(), Relaxed) > held_max {
+            Err(invalid("a part has no end"))
+        } else {
+            Ok(bytes)
+        }
     });
     // it also gives up if the end comes together with the first bytes
     let body = body.chain(stream::once(tokio::task::yield_now()).map(|()| Ok(Bytes::new())));
     let mut form = Multipart::with_constraints(body, boundary.map_err(|why| wrong(&why))?, rules);
     let mut fields = HashMap::new();
     let file = loop {
-        let field =
-            form.next_field().await.map_err(|why| wrong(&why))?.ok_or_else(|| wrong(&"it has no field `file`"))?;
+        let field = form
+            .next_field()
+            .await
+            .map_err(|why| wrong(&why))?
+            .ok_or_else(|| wrong(&"it has no field `file`"))?;
         match field.name().unwrap_or_default().to_owned() {
             name if name == "file" => break field,
             name => fields.insert(name, field.text().await.map_err(|why| wrong(&why))?),
@@ -195,6 +226,10 @@ pub(super) async fn form(State(gateway): Shared, headers: HeaderMap, body: Body)
     if wants_page(&headers) {
         return Ok(Redirect::to(&format!("/upload?id={}", upload.session.upload)).into_response());
     }
-    Ok((StatusCode::ACCEPTED, [(header::LOCATION, upload.url())], json_reply(SessionRow::new(&upload.session)))
+    Ok((
+        StatusCode::ACCEPTED,
+        [(header::LOCATION, upload.url())],
+        json_reply(SessionRow::new(&upload.session)),
+    )
         .into_response())
 }

@@ -51,7 +51,11 @@ struct Edit {
 }
 
 impl Gateway {
-    pub(super) async fn list(&self, params: &ListParams, consistency: Consistency) -> Result<VideoPage, Failure> {
+    pub(super) async fn list(
+        &self,
+        params: &ListParams,
+        consistency: Consistency,
+    ) -> Result<VideoPage, Failure> {
         let sort = match params.sort.as_str() {
             "" | "recent" => None,
             "popular" => Some("-views"),
@@ -61,14 +65,22 @@ impl Gateway {
             filter: Filter::parse(&params.filter)?.with_words(std::slice::from_ref(&params.q)),
             sort: sort.map(Sort::parse).transpose()?,
             limit: check_limit(params.limit)?,
-            from: params.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
+            from: params
+                .page_token
+                .as_deref()
+                .map(PageToken::parse)
+                .transpose()?
+                .unwrap_or_default(),
         };
         let list = |request| async move {
             // a sorted list reads many pages, and players must not wait for all of them
             tokio::task::yield_now().await;
             let listed = self
                 .services
-                .list_videos(Request::new(v1::ListVideosRequest { consistency: consistency.into(), ..request }))
+                .list_videos(Request::new(v1::ListVideosRequest {
+                    consistency: consistency.into(),
+                    ..request
+                }))
                 .await;
             listed.map(tonic::Response::into_inner).map_err(|status| failure_from_status(&status))
         };
@@ -80,7 +92,8 @@ impl Gateway {
         video: String,
         consistency: Consistency,
     ) -> Result<(v1::Video, v1::VideoDetail), Problem> {
-        let request = v1::GetVideoRequest { video, consistency: consistency.into(), measure: false };
+        let request =
+            v1::GetVideoRequest { video, consistency: consistency.into(), measure: false };
         let mut detail = self.services.get_video(Request::new(request)).await?.into_inner();
         Ok((detail.video.take().unwrap_or_default(), detail))
     }
@@ -114,9 +127,10 @@ pub(super) async fn get(State(gateway): Shared, InPath(id): InPath) -> Reply {
 
 pub(super) async fn edit(State(gateway): Shared, InPath(video): InPath, body: Body) -> Reply {
     let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
-    let Edit { title, description, tags, if_revision } =
-        serde_json::from_slice(&body).map_err(|error| invalid("the body is not a valid edit").because(error))?;
-    let mut request = v1::EditVideoRequest { video, title, description, if_revision, ..Default::default() };
+    let Edit { title, description, tags, if_revision } = serde_json::from_slice(&body)
+        .map_err(|error| invalid("the body is not a valid edit").because(error))?;
+    let mut request =
+        v1::EditVideoRequest { video, title, description, if_revision, ..Default::default() };
     for (key, value) in tags {
         match value {
             Some(value) => request.set_tags.push(v1::Tag { key, value }),

@@ -80,7 +80,8 @@ impl GarbageCollector {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let GcCounters { dropped, dropped_bytes, outdated, failed, passes, pass_ms } = &*self.counters;
+        let GcCounters { dropped, dropped_bytes, outdated, failed, passes, pass_ms } =
+            &*self.counters;
         let of = |counter: &AtomicU64| counter.load(Relaxed);
         let counters = [
             ("dropped_total", "Copies dropped because they were not wanted.", of(dropped)),
@@ -93,7 +94,12 @@ impl GarbageCollector {
             to.total(&format!("sweep_{name}"), help, value);
         }
         let seconds = Value::Fraction(Duration::from_millis(of(pass_ms)).as_secs_f64());
-        to.push("sweep_pass_seconds", "How long the last pass worked, without its waits.", Vec::new(), seconds);
+        to.push(
+            "sweep_pass_seconds",
+            "How long the last pass worked, without its waits.",
+            Vec::new(),
+            seconds,
+        );
     }
 
     pub(crate) fn stop(&self) {
@@ -147,7 +153,9 @@ impl GcTask {
                     self.watch.add(&assets);
                     self.decide().await;
                 }
-                GcStep::Delete { keys, decided_at_index: decided_at } => self.delete_unneeded(&keys, decided_at).await,
+                GcStep::Delete { keys, decided_at_index: decided_at } => {
+                    self.delete_unneeded(&keys, decided_at).await
+                }
             }
         }
     }
@@ -185,12 +193,18 @@ impl GcTask {
         // if the task panics, the new planner starts over
         let mut planner = std::mem::replace(&mut self.planner, GcPlanner::new(now));
         let planned = tokio::task::spawn_blocking(move || {
-            let planned = NodeRetention::new(state.view(), node).map_err(GcError::from).and_then(|retention| {
-                let desired = |asset| {
-                    if stop.is_cancelled() { Err(GcError::Stopped) } else { Ok(retention.needed_chunks(asset)?) }
-                };
-                planner.apply_needed_chunks(index, desired, now)
-            });
+            let planned = NodeRetention::new(state.view(), node).map_err(GcError::from).and_then(
+                |retention| {
+                    let desired = |asset| {
+                        if stop.is_cancelled() {
+                            Err(GcError::Stopped)
+                        } else {
+                            Ok(retention.needed_chunks(asset)?)
+                        }
+                    };
+                    planner.apply_needed_chunks(index, desired, now)
+                },
+            );
             (planner, planned)
         });
         match planned.await {
@@ -207,7 +221,8 @@ impl GcTask {
 
     async fn delete_unneeded(&mut self, keys: &[ChunkKey], decided_at: u64) {
         let began = Instant::now();
-        let GcStats { dropped, dropped_bytes, outdated, failed } = self.store.delete_unneeded(keys, decided_at).await;
+        let GcStats { dropped, dropped_bytes, outdated, failed } =
+            self.store.delete_unneeded(keys, decided_at).await;
         self.sum.dropped += dropped;
         self.sum.dropped_bytes += dropped_bytes;
         self.sum.outdated += outdated;
@@ -235,10 +250,18 @@ impl GcTask {
         self.counters.pass_ms.store(ms, Relaxed);
         let GcStats { dropped, dropped_bytes, outdated, failed } = std::mem::take(&mut self.sum);
         if dropped > 0 {
-            tracing::info!(copies = dropped, bytes = dropped_bytes, outdated, "garbage collection deleted chunks");
+            tracing::info!(
+                copies = dropped,
+                bytes = dropped_bytes,
+                outdated,
+                "garbage collection deleted chunks"
+            );
         }
         if failed > 0 {
-            tracing::warn!(copies = failed, "garbage collection could not delete chunks: slow or read-only directory");
+            tracing::warn!(
+                copies = failed,
+                "garbage collection could not delete chunks: slow or read-only directory"
+            );
         }
     }
 }

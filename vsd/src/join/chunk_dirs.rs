@@ -65,12 +65,19 @@ pub(crate) struct NodeRegistration {
 impl NodeRegistration {
     /// Reports a start without a quorum, and failed syncs. False when the cluster knows of a fault in a directory that is
     /// served as sound.
-    pub(crate) async fn report_changes(&mut self, meta: &Meta, failed: Vec<(DirId, String)>) -> Result<bool, Failure> {
+    pub(crate) async fn report_changes(
+        &mut self,
+        meta: &Meta,
+        failed: Vec<(DirId, String)>,
+    ) -> Result<bool, Failure> {
         if let Some(served_as_sound) = self.unregistered_dirs.clone() {
             self.register(meta).await?;
             let known = registered_dirs(&meta.read().await?.view(), self.node)?;
             self.unregistered_dirs = None;
-            if known.iter().any(|dir| served_as_sound.contains(&dir.key) && dir.uncleared_fault().is_some()) {
+            if known
+                .iter()
+                .any(|dir| served_as_sound.contains(&dir.key) && dir.uncleared_fault().is_some())
+            {
                 return Ok(false);
             }
         }
@@ -79,7 +86,11 @@ impl NodeRegistration {
     }
 
     /// Reports directories whose sync has failed since the last report.
-    async fn report_faults(&mut self, meta: &Meta, failed: Vec<(DirId, String)>) -> Result<(), Failure> {
+    async fn report_faults(
+        &mut self,
+        meta: &Meta,
+        failed: Vec<(DirId, String)>,
+    ) -> Result<(), Failure> {
         let mut updated = self.clone();
         for (failed, why) in failed {
             let dir = updated.dirs.iter_mut().find(|(dir, _)| *dir == failed);
@@ -114,7 +125,9 @@ impl NodeRegistration {
         let update = Command::NodeUpdate { node: self.node, spec: self.spec.clone(), dirs };
         match meta.propose(update).await?.into_result()? {
             Response::Node { dirs, .. } => Ok(dirs),
-            other => Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}"))),
+            other => {
+                Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}")))
+            }
         }
     }
 }
@@ -136,12 +149,18 @@ pub(crate) async fn open_storage_dirs(
     let known_here = registered_dirs(&state.view(), node)?;
     check_none_forgotten(config, &known_here)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
-    let id = |claimed: &ClaimedDir| known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id);
+    let id = |claimed: &ClaimedDir| {
+        known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id)
+    };
     let dirs = claimed.iter().map(|claimed| (DirId(0), dir_spec(claimed))).collect();
-    let mut registration = NodeRegistration { node, spec: node_spec(config), dirs, unregistered_dirs: None };
+    let mut registration =
+        NodeRegistration { node, spec: node_spec(config), dirs, unregistered_dirs: None };
     let all_are_new = !claimed.is_empty() && claimed.iter().all(|claimed| id(claimed).is_none());
-    let answer =
-        if all_are_new { registration.register_with_retry(meta).await } else { registration.register(meta).await };
+    let answer = if all_are_new {
+        registration.register_with_retry(meta).await
+    } else {
+        registration.register(meta).await
+    };
     let ids = match answer {
         Ok(ids) => ids,
         // without a quorum or a stable leader
@@ -156,9 +175,15 @@ pub(crate) async fn open_storage_dirs(
                     false
                 }
             });
-            registration.dirs.retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
-            registration.unregistered_dirs = Some(registration.dirs.iter().map(|(_, dir)| dir.key).collect());
-            tracing::warn!(why = failure.what, "no quorum: serving chunks by this node's own state");
+            registration
+                .dirs
+                .retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
+            registration.unregistered_dirs =
+                Some(registration.dirs.iter().map(|(_, dir)| dir.key).collect());
+            tracing::warn!(
+                why = failure.what,
+                "no quorum: serving chunks by this node's own state"
+            );
             claimed.iter().filter_map(id).collect()
         }
         Err(failure) => return Err(failure),
@@ -168,22 +193,31 @@ pub(crate) async fn open_storage_dirs(
         dir.fault_cleared = false;
     });
 
-    let assigned = claimed.iter_mut().zip(&ids).map(|(claimed, id)| assign_dir_id(claimed, *id)).collect::<Vec<_>>();
+    let assigned = claimed
+        .iter_mut()
+        .zip(&ids)
+        .map(|(claimed, id)| assign_dir_id(claimed, *id))
+        .collect::<Vec<_>>();
     // the registration may have changed it
-    let state = if registration.unregistered_dirs.is_none() { latest_state(meta).await? } else { state };
+    let state =
+        if registration.unregistered_dirs.is_none() { latest_state(meta).await? } else { state };
     let known = registered_dirs(&state.view(), node)?;
     if let Some(served_as_sound) = &mut registration.unregistered_dirs {
-        served_as_sound.retain(|key| known.iter().all(|dir| dir.key != *key || dir.uncleared_fault().is_none()));
+        served_as_sound.retain(|key| {
+            known.iter().all(|dir| dir.key != *key || dir.uncleared_fault().is_none())
+        });
     }
-    let failed_fsync =
-        |key: Uuid| known.iter().any(|dir| dir.key == key && matches!(dir.state, DirState::ReadOnly { .. }));
+    let failed_fsync = |key: Uuid| {
+        known.iter().any(|dir| dir.key == key && matches!(dir.state, DirState::ReadOnly { .. }))
+    };
     let claimed_count = claimed.len();
     let mut dirs = Vec::new();
     for ((claimed, assigned), id) in claimed.into_iter().zip(assigned).zip(ids) {
         let path = claimed.path.clone();
         let opened = assigned.map_err(|why| why.to_string()).and_then(|is_marker_removed| {
             let failed_fsync = failed_fsync(claimed.identity.key) || !is_marker_removed;
-            open_dir(config, claimed, id, failed_fsync, keys, open_disk).map_err(|why| why.to_string())
+            open_dir(config, claimed, id, failed_fsync, keys, open_disk)
+                .map_err(|why| why.to_string())
         });
         match opened {
             Ok(dir) => dirs.push(dir),
@@ -191,9 +225,12 @@ pub(crate) async fn open_storage_dirs(
         }
     }
     if dirs.is_empty() {
-        return Err(unusable.into_iter().fold(no_usable_dir(), |failure, UnusableDir { path, why }| {
-            failure.because(format!("{}: {why}", path.display()))
-        }));
+        return Err(unusable.into_iter().fold(
+            no_usable_dir(),
+            |failure, UnusableDir { path, why }| {
+                failure.because(format!("{}: {why}", path.display()))
+            },
+        ));
     }
     if dirs.len() < claimed_count {
         registration.dirs.retain(|(id, _)| dirs.iter().any(|dir| dir.id() == *id));
@@ -256,7 +293,8 @@ fn open_dir(
         failed_fsync,
         full_percent: config.storage.full_percent,
         keys: keys_of_dir(&config.storage, keys, &claimed.path),
-        ..EngineConfig::new(id, rand::random()).scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
+        ..EngineConfig::new(id, rand::random())
+            .scaled_to(disk.space().map_or(u64::MAX, |space| space.total))
     };
     let limits = DirLimits::new(config.storage.warn_percent.min(config.storage.full_percent));
     Directory::open(disk, &claimed.path, options, limits)

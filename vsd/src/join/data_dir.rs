@@ -103,24 +103,42 @@ impl InitMode {
             Self::Refuse => return None,
             Self::Member(cluster, node) => (NodeStage::Member, cluster, node, None),
             Self::Bootstrap(cluster) => (NodeStage::Bootstrapping, cluster, NodeId(1), None),
-            Self::Join(key) => (NodeStage::Joining, ClusterId::from_random([0; 16]), NodeId(0), Some(key)),
+            Self::Join(key) => {
+                (NodeStage::Joining, ClusterId::from_random([0; 16]), NodeId(0), Some(key))
+            }
         };
-        Some(NodeIdentity { format: FORMAT, stage, cluster, incarnation: 0, node, join_key, dir: None, dir_key: None })
+        Some(NodeIdentity {
+            format: FORMAT,
+            stage,
+            cluster,
+            incarnation: 0,
+            node,
+            join_key,
+            dir: None,
+            dir_key: None,
+        })
     }
 }
 
 impl DataDir {
     /// Locks the directory, and initializes it if it is empty.
     pub(crate) fn open(root: &Path, new: InitMode, listen: &str) -> Result<Self, Failure> {
-        Self::open_as(root, new, &format!("vsd, process {}, listening on {listen}", std::process::id()))
+        Self::open_as(
+            root,
+            new,
+            &format!("vsd, process {}, listening on {listen}", std::process::id()),
+        )
     }
 
     fn open_as(root: &Path, new: InitMode, who: &str) -> Result<Self, Failure> {
         let state = classify_dir(root)?;
         if state == DirContents::Foreign {
-            return Err(Failure::new(ErrorCode::DataDir, format!("{} is not a data directory of vsd", root.display()))
-                .because("it is not empty and has no node.toml; nothing was changed")
-                .hint("name an empty or new directory with `--data-dir DIR`"));
+            return Err(Failure::new(
+                ErrorCode::DataDir,
+                format!("{} is not a data directory of vsd", root.display()),
+            )
+            .because("it is not empty and has no node.toml; nothing was changed")
+            .hint("name an empty or new directory with `--data-dir DIR`"));
         }
         if state == DirContents::Empty && new == InitMode::Refuse {
             return Err(Failure::new(ErrorCode::DataDir, format!("{} is not initialized", root.display()))
@@ -164,12 +182,16 @@ impl DataDir {
             return Ok(());
         }
         if let (Some(dir), Some(key)) = (dir, dir_key) {
-            create_dir_synced(&self.chunks()).map_err(|error| data_dir_error(&self.chunks(), &error))?;
-            identity::DirIdentity::create_if_missing(&self.chunks(), *cluster, *node, *key, *dir).map_err(|why| {
-                Failure::new(ErrorCode::DataDir, format!("cannot use {}", self.chunks().display())).because(why)
+            create_dir_synced(&self.chunks())
+                .map_err(|error| data_dir_error(&self.chunks(), &error))?;
+            identity::DirIdentity::create_if_missing(&self.chunks(), *cluster, *node, *key, *dir)
+                .map_err(|why| {
+                Failure::new(ErrorCode::DataDir, format!("cannot use {}", self.chunks().display()))
+                    .because(why)
             })?;
         }
-        self.identity = NodeIdentity { format: FORMAT, dir: None, dir_key: None, ..self.identity.clone() };
+        self.identity =
+            NodeIdentity { format: FORMAT, dir: None, dir_key: None, ..self.identity.clone() };
         write_identity(&self.root, &self.identity)
     }
 
@@ -194,15 +216,28 @@ impl DataDir {
         Ok(())
     }
 
-    pub(crate) fn set_admitted(&mut self, cluster: ClusterId, incarnation: u64, node: NodeId) -> Result<(), Failure> {
+    pub(crate) fn set_admitted(
+        &mut self,
+        cluster: ClusterId,
+        incarnation: u64,
+        node: NodeId,
+    ) -> Result<(), Failure> {
         let stage = NodeStage::Admitted;
-        self.identity = NodeIdentity { stage, cluster, incarnation, node, join_key: None, ..self.identity.clone() };
+        self.identity = NodeIdentity {
+            stage,
+            cluster,
+            incarnation,
+            node,
+            join_key: None,
+            ..self.identity.clone()
+        };
         write_identity(&self.root, &self.identity)
     }
 
     /// Whether the node was a member and its Raft log is gone, and with it its votes.
     pub(crate) fn has_lost_log(&self) -> bool {
-        self.identity.stage == NodeStage::Member && self.meta().join("raft/CURRENT").try_exists().is_ok_and(|is| !is)
+        self.identity.stage == NodeStage::Member
+            && self.meta().join("raft/CURRENT").try_exists().is_ok_and(|is| !is)
     }
 
     /// The node goes on under a new id: its metadata is set aside, and its chunks stay.
@@ -283,15 +318,27 @@ pub(crate) fn create_from_snapshot(
     let _lock = lock(root, who)?;
     let folder = root.join(LOADING);
     match fs::remove_dir_all(&folder) {
-        Err(error) if error.kind() != ErrorKind::NotFound => return Err(data_dir_error(root, &error)),
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            return Err(data_dir_error(root, &error));
+        }
         _ => {}
     }
     let loaded = load(&folder)?;
-    File::open(root).and_then(|dir| dir.sync_all()).map_err(|error| data_dir_error(root, &error))?;
+    File::open(root)
+        .and_then(|dir| dir.sync_all())
+        .map_err(|error| data_dir_error(root, &error))?;
     let LoadedSnapshot { cluster, incarnation, node } = loaded;
     let stage = NodeStage::Member;
-    let identity =
-        NodeIdentity { format: FORMAT, stage, cluster, incarnation, node, join_key: None, dir: None, dir_key: None };
+    let identity = NodeIdentity {
+        format: FORMAT,
+        stage,
+        cluster,
+        incarnation,
+        node,
+        join_key: None,
+        dir: None,
+        dir_key: None,
+    };
     write_identity(root, &identity)?;
     activate_loaded_snapshot(root).map_err(|error| data_dir_error(root, &error))?;
     Ok(loaded)
@@ -321,8 +368,11 @@ pub(crate) fn load_member_identity(root: &Path) -> Result<NodeIdentity, Failure>
     let identity = load_identity(root)?;
     match identity.stage {
         NodeStage::Member => Ok(identity),
-        _ => Err(Failure::new(ErrorCode::DataDir, format!("the node in {} has no metadata yet", root.display()))
-            .because("it was never a member of a cluster")),
+        _ => Err(Failure::new(
+            ErrorCode::DataDir,
+            format!("the node in {} has no metadata yet", root.display()),
+        )
+        .because("it was never a member of a cluster")),
     }
 }
 
@@ -362,12 +412,16 @@ fn classify_dir_ignoring(root: &Path, names: &[&str]) -> Result<DirContents, Fai
 
 /// The identity of a directory that a node has used before.
 pub(crate) fn load_identity(root: &Path) -> Result<NodeIdentity, Failure> {
-    let named = |what| Failure::new(ErrorCode::DataDir, what).hint("name the node's directory with `--data-dir DIR`");
+    let named = |what| {
+        Failure::new(ErrorCode::DataDir, what)
+            .hint("name the node's directory with `--data-dir DIR`")
+    };
     match classify_dir(root)? {
         DirContents::Ours => read_identity(root),
         DirContents::Empty => Err(named(format!("there is no node in {}", root.display()))),
         DirContents::Foreign => {
-            Err(named(format!("{} is not a data directory of vsd", root.display())).because("it has no node.toml"))
+            Err(named(format!("{} is not a data directory of vsd", root.display()))
+                .because("it has no node.toml"))
         }
     }
 }
@@ -376,8 +430,11 @@ pub(crate) fn load_identity(root: &Path) -> Result<NodeIdentity, Failure> {
 pub(crate) fn lock(root: &Path, who: &str) -> Result<Flock<File>, Failure> {
     let path = root.join("LOCK");
     let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path);
-    let mut lock =
-        acquire_lock(root, file.map_err(|error| data_dir_error(root, &error))?, FlockArg::LockExclusiveNonblock)?;
+    let mut lock = acquire_lock(
+        root,
+        file.map_err(|error| data_dir_error(root, &error))?,
+        FlockArg::LockExclusiveNonblock,
+    )?;
     let written = lock.set_len(0).and_then(|()| writeln!(lock, "{who}"));
     written.map_err(|error| data_dir_error(root, &error))?;
     Ok(lock)
@@ -396,7 +453,8 @@ pub(crate) fn lock_read_only(root: &Path) -> Result<Option<Flock<File>>, Failure
 fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, Failure> {
     Flock::lock(file, kind).map_err(|(mut file, error)| {
         if error != Errno::EWOULDBLOCK {
-            return data_dir_error(root, &error.into()).because("its file system refuses to lock the file LOCK");
+            return data_dir_error(root, &error.into())
+                .because("its file system refuses to lock the file LOCK");
         }
         let mut holder = String::new();
         let _ = file.read_to_string(&mut holder);
@@ -414,24 +472,35 @@ fn read_identity(root: &Path) -> Result<NodeIdentity, Failure> {
     let path = root.join("node.toml");
     let text = fs::read_to_string(&path).map_err(|error| data_dir_error(root, &error))?;
     let damaged = |error: toml::de::Error| {
-        Failure::new(ErrorCode::DataDir, format!("{} is damaged", path.display())).because(error.message())
+        Failure::new(ErrorCode::DataDir, format!("{} is damaged", path.display()))
+            .because(error.message())
     };
     let Versioned { format } = toml::from_str(&text).map_err(damaged)?;
     if format > FORMAT {
-        return Err(Failure::new(ErrorCode::DataDir, format!("{} was written by a newer vsd", root.display()))
-            .because(format!("its format is {format}, this release reads up to {FORMAT}; nothing was changed"))
-            .hint("run the newer release; `vsd --version` shows this one"));
+        return Err(Failure::new(
+            ErrorCode::DataDir,
+            format!("{} was written by a newer vsd", root.display()),
+        )
+        .because(format!(
+            "its format is {format}, this release reads up to {FORMAT}; nothing was changed"
+        ))
+        .hint("run the newer release; `vsd --version` shows this one"));
     }
     toml::from_str(&text).map_err(damaged)
 }
 
 fn write_identity(root: &Path, identity: &NodeIdentity) -> Result<(), Failure> {
-    let text = toml::to_string(identity).map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
+    let text = toml::to_string(identity)
+        .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     write_atomically(root, "node.toml", &text).map_err(|error| data_dir_error(root, &error))
 }
 
 fn data_dir_error(root: &Path, error: &io::Error) -> Failure {
-    let code = if error.kind() == ErrorKind::StorageFull { ErrorCode::NoSpace } else { ErrorCode::DataDir };
+    let code = if error.kind() == ErrorKind::StorageFull {
+        ErrorCode::NoSpace
+    } else {
+        ErrorCode::DataDir
+    };
     Failure::new(code, format!("cannot use {}", root.display())).because(error)
 }
 
@@ -447,7 +516,10 @@ mod tests {
     fn a_data_dir_is_locked_and_keeps_its_identity() {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         let root = scratch.path().join("n1");
-        assert_eq!(DataDir::open(&root, InitMode::Refuse, "a:1").expect_err("never guesses").code, ErrorCode::DataDir);
+        assert_eq!(
+            DataDir::open(&root, InitMode::Refuse, "a:1").expect_err("never guesses").code,
+            ErrorCode::DataDir
+        );
         assert!(!root.exists(), "a refusal leaves nothing behind");
         let mut first = DataDir::open(&root, cluster(), "a:1").expect("bootstrapped");
         first.set_member().expect("written");
@@ -456,7 +528,8 @@ mod tests {
         let identity = first.identity.clone();
         drop(first);
         let again =
-            DataDir::open(&root, InitMode::Bootstrap(ClusterId::from_random([8; 16])), "a:1").expect("reopened");
+            DataDir::open(&root, InitMode::Bootstrap(ClusterId::from_random([8; 16])), "a:1")
+                .expect("reopened");
         assert_eq!((&again.identity, again.identity.stage), (&identity, NodeStage::Member));
     }
 
@@ -476,7 +549,9 @@ mod tests {
                 (data.identity.format, data.identity.stage, data.identity.dir),
                 (FORMAT, NodeStage::Member, None)
             );
-            let moved = identity::DirIdentity::read(&data.chunks()).expect("readable").expect("it says whose it is");
+            let moved = identity::DirIdentity::read(&data.chunks())
+                .expect("readable")
+                .expect("it says whose it is");
             assert_eq!((moved.cluster, moved.node, moved.key), (cluster, NodeId(1), cluster.0));
             assert_eq!(moved.dir, Some(DirId(1)));
         }
@@ -493,9 +568,15 @@ mod tests {
             // the second time stands for one that was interrupted
             for _ in 0..2 {
                 data.reset_for_incarnation(1).expect("set aside");
-                assert_eq!((data.identity.stage, data.identity.incarnation), (NodeStage::Admitted, 1));
+                assert_eq!(
+                    (data.identity.stage, data.identity.incarnation),
+                    (NodeStage::Admitted, 1)
+                );
             }
-            assert_eq!(fs::read_to_string(scratch.path().join(aside).join("old")).expect("kept"), aside);
+            assert_eq!(
+                fs::read_to_string(scratch.path().join(aside).join("old")).expect("kept"),
+                aside
+            );
             assert!(fs::read_dir(data.meta()).expect("there").next().is_none(), "a new log begins");
         }
         assert!(
@@ -517,8 +598,15 @@ mod tests {
             Err(Failure::new(ErrorCode::Internal, "the process died here"))
         });
         assert_eq!(died.expect_err("it did").code, ErrorCode::Internal);
-        assert_eq!(DataDir::open(root, cluster(), "a:1").expect_err("half a node").code, ErrorCode::DataDir);
-        let loaded = LoadedSnapshot { cluster: ClusterId::from_random([7; 16]), incarnation: 1, node: NodeId(5) };
+        assert_eq!(
+            DataDir::open(root, cluster(), "a:1").expect_err("half a node").code,
+            ErrorCode::DataDir
+        );
+        let loaded = LoadedSnapshot {
+            cluster: ClusterId::from_random([7; 16]),
+            incarnation: 1,
+            node: NodeId(5),
+        };
         let again = create_from_snapshot(root, "a test", |folder| {
             assert!(!folder.exists());
             make(folder);
@@ -542,8 +630,12 @@ mod tests {
     fn foreign_and_newer_directories_are_left_alone() {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         fs::write(scratch.path().join("holiday.jpg"), b"x").expect("written");
-        assert_eq!(DataDir::open(scratch.path(), cluster(), "a:1").expect_err("foreign").code, ErrorCode::DataDir);
-        fs::write(scratch.path().join("node.toml"), "format = 99\nmystery = true\n").expect("written");
+        assert_eq!(
+            DataDir::open(scratch.path(), cluster(), "a:1").expect_err("foreign").code,
+            ErrorCode::DataDir
+        );
+        fs::write(scratch.path().join("node.toml"), "format = 99\nmystery = true\n")
+            .expect("written");
         let newer = DataDir::open(scratch.path(), InitMode::Refuse, "a:1").expect_err("newer");
         assert!(newer.what.contains("newer"), "{newer}");
     }

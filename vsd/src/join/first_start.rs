@@ -66,8 +66,9 @@ pub(crate) async fn open_data_dir(
 
 /// The node that the directories of `storage.dirs` belong to, besides those that are empty or lost.
 pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
-    let owner =
-        |dir: &std::path::PathBuf| DirIdentity::read(dir).ok()?.map(|identity| (identity.cluster, identity.node));
+    let owner = |dir: &std::path::PathBuf| {
+        DirIdentity::read(dir).ok()?.map(|identity| (identity.cluster, identity.node))
+    };
     let mut owners = config.storage.dirs.iter().filter_map(owner);
     let first = owners.next()?;
     owners.all(|other| other == first).then_some(first)

@@ -26,13 +26,18 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     // the default directory moves with the data directory
     let default = std::path::absolute(config.node.data_dir.join("chunks"));
     for path in known.iter().map(|dir| PathBuf::from(&dir.path)).chain(default) {
-        let Some(key) = key_of(&path).filter(|key| known.iter().any(|dir| dir.key == *key)) else { continue };
+        let Some(key) = key_of(&path).filter(|key| known.iter().any(|dir| dir.key == *key)) else {
+            continue;
+        };
         if superblocks(&path).next().is_none() || path.join(IS_RETIRED).exists() {
             continue;
         }
         match dirs.iter().position(|dir| key_of(dir) == Some(key)) {
             Some(at)
-                if at < configured && !known.iter().any(|dir| dir.key == key && dirs[at] == Path::new(&dir.path)) =>
+                if at < configured
+                    && !known
+                        .iter()
+                        .any(|dir| dir.key == key && dirs[at] == Path::new(&dir.path)) =>
             {
                 retire_if_copied(&path, &dirs[at], &config.node.data_dir)?
             }
@@ -48,8 +53,9 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     let line = toml::Value::from(in_use.map(|dir| dir.display().to_string()).collect::<Vec<_>>());
     let (from, retired) = (shell_quote_path(first), shell_quote_path(&first.join(IS_RETIRED)));
     let is_empty = |dir: &&PathBuf| {
-        fs::read_dir(dir)
-            .is_ok_and(|mut files| files.all(|file| file.is_ok_and(|file| file.file_name() == "lost+found")))
+        fs::read_dir(dir).is_ok_and(|mut files| {
+            files.all(|file| file.is_ok_and(|file| file.file_name() == "lost+found"))
+        })
     };
     let how_to_move = match dirs.iter().find(is_empty) {
         Some(empty) => format!("cp -a {from}/. {}", shell_quote_path(empty)),
@@ -67,15 +73,18 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
 
 /// For two directories with one key: checks that `copy`, which is new to the node, has all of `old`, and marks that one as retired.
 fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Failure> {
-    let inode = |dir: &Path| fs::metadata(dir).map(|metadata| (metadata.dev(), metadata.ino())).ok();
+    let inode =
+        |dir: &Path| fs::metadata(dir).map(|metadata| (metadata.dev(), metadata.ino())).ok();
     // a copy of a whole node does not depend on the original
-    let is_other_root = |root: &Path| root.join("node.toml").exists() && inode(root) != inode(data_dir);
+    let is_other_root =
+        |root: &Path| root.join("node.toml").exists() && inode(root) != inode(data_dir);
     if inode(old) == inode(copy) || old.parent().is_some_and(is_other_root) {
         return Ok(());
     }
     let retired = old.join(IS_RETIRED);
     let lacking = |from: &Path, to: &Path| {
-        superblocks(from).find(|(name, bytes)| fs::metadata(to.join(name)).map_or(0, |file| file.len()) < *bytes)
+        superblocks(from)
+            .find(|(name, bytes)| fs::metadata(to.join(name)).map_or(0, |file| file.len()) < *bytes)
     };
     let Some((name, _)) = lacking(old, copy) else {
         // or it would count as forgotten once the disk of the copy is lost
@@ -83,13 +92,23 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
         return Ok(());
     };
     let hint = match lacking(copy, old) {
-        None => format!("finish the copy: `cp -a {}/. {}`", shell_quote_path(old), shell_quote_path(copy)),
-        Some(_) => format!("each has what the other lacks, so copy nothing; name {} in storage.dirs", old.display()),
+        None => format!(
+            "finish the copy: `cp -a {}/. {}`",
+            shell_quote_path(old),
+            shell_quote_path(copy)
+        ),
+        Some(_) => format!(
+            "each has what the other lacks, so copy nothing; name {} in storage.dirs",
+            old.display()
+        ),
     };
-    Err(Failure::new(ErrorCode::Config, format!("{} is an incomplete copy of {}", copy.display(), old.display()))
-        .because(format!("{} is missing or too short there; nothing was changed", name.display()))
-        .because(format!("if the copy is the newer one: touch {}", shell_quote_path(&retired)))
-        .hint(hint))
+    Err(Failure::new(
+        ErrorCode::Config,
+        format!("{} is an incomplete copy of {}", copy.display(), old.display()),
+    )
+    .because(format!("{} is missing or too short there; nothing was changed", name.display()))
+    .because(format!("if the copy is the newer one: touch {}", shell_quote_path(&retired)))
+    .hint(hint))
 }
 
 fn key_of(dir: &Path) -> Option<Uuid> {
@@ -100,5 +119,7 @@ fn key_of(dir: &Path) -> Option<Uuid> {
 fn superblocks(dir: &Path) -> impl Iterator<Item = (OsString, u64)> + use<> {
     let files = fs::read_dir(dir).into_iter().flatten().flatten();
     let files = files.filter_map(|file| Some((file.file_name(), file.metadata().ok()?.len())));
-    files.filter(|(name, bytes)| name.as_encoded_bytes().ends_with(b".vsb") && *bytes > RECORDS_START)
+    files.filter(|(name, bytes)| {
+        name.as_encoded_bytes().ends_with(b".vsb") && *bytes > RECORDS_START
+    })
 }

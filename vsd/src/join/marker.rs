@@ -44,8 +44,12 @@ impl MarkerFile {
     pub(crate) fn of(config: &Config) -> Option<Self> {
         let named = Some(config.node.marker_dir.clone()).filter(|dir| !dir.as_os_str().is_empty());
         // links are not followed: their target may be the disk that is missing
-        let data_dir: PathBuf = std::path::absolute(&config.node.data_dir).ok()?.components().collect();
-        let name = format!("{:016x}.toml", Hash::of(data_dir.as_os_str().as_encoded_bytes()).leading_u64());
+        let data_dir: PathBuf =
+            std::path::absolute(&config.node.data_dir).ok()?.components().collect();
+        let name = format!(
+            "{:016x}.toml",
+            Hash::of(data_dir.as_os_str().as_encoded_bytes()).leading_u64()
+        );
         Some(Self {
             dir: named.or_else(dir_of_unit).or_else(NodeMarker::default_dir)?,
             name,
@@ -66,10 +70,15 @@ impl MarkerFile {
     /// A node without a marker works, so a failure is only logged.
     pub(crate) fn write(&self, cluster: ClusterId, members: Vec<String>) {
         let (data_dir, addr) = (self.data_dir.display().to_string(), self.listen.clone());
-        let marker = NodeMarker { cluster, data_dir, addr, members, start: complete_hint("vsd serve") };
+        let marker =
+            NodeMarker { cluster, data_dir, addr, members, start: complete_hint("vsd serve") };
         let write = || {
             create_dir_synced(&self.dir)?;
-            write_atomically(&self.dir, &self.name, &toml::to_string(&marker).map_err(io::Error::other)?)
+            write_atomically(
+                &self.dir,
+                &self.name,
+                &toml::to_string(&marker).map_err(io::Error::other)?,
+            )
         };
         if let Err(error) = write() {
             tracing::warn!(path = %self.path().display(), %error, "cannot write the marker; set node.marker_dir");
@@ -81,7 +90,8 @@ impl MarkerFile {
         let mut written = None;
         let mut update = move || {
             if let Ok(nodes) = meta.stale().state.view().all_nodes() {
-                let others = nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
+                let others =
+                    nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
                 let members: Vec<_> = others.map(|node| node.spec.addr).collect();
                 if written.replace(members.clone()).as_ref() != Some(&members) {
                     tokio::task::block_in_place(|| self.write(cluster, members));
@@ -104,7 +114,10 @@ impl MarkerFile {
         if !path.exists() {
             return Ok(());
         }
-        let lost = Failure::new(ErrorCode::DataDir, format!("the library in {} is missing", self.data_dir.display()));
+        let lost = Failure::new(
+            ErrorCode::DataDir,
+            format!("the library in {} is missing", self.data_dir.display()),
+        );
         let lost = lost.because("the directory is empty: is its disk mounted?");
         let marker = NodeMarker::read(&path);
         if let Some(marker) = &marker
@@ -112,7 +125,10 @@ impl MarkerFile {
         {
             return Err(lost
                 .because(format!("its cluster {} still runs, at {member}", marker.cluster.short()))
-                .because(format!("to begin a second, separate library here: rm {}", shell_quote_path(&path)))
+                .because(format!(
+                    "to begin a second, separate library here: rm {}",
+                    shell_quote_path(&path)
+                ))
                 .hint(join_hint(member)));
         }
         if is_given_up { Ok(()) } else { Err(explain_loss(lost, &path, marker)) }
@@ -121,7 +137,8 @@ impl MarkerFile {
 
 /// The folder that systemd makes for `config/vsd.service`.
 fn dir_of_unit() -> Option<PathBuf> {
-    std::env::split_paths(&std::env::var_os("STATE_DIRECTORY")?).find(|dir| dir.ends_with("vsd-marker"))
+    std::env::split_paths(&std::env::var_os("STATE_DIRECTORY")?)
+        .find(|dir| dir.ends_with("vsd-marker"))
 }
 
 fn join_hint(members: &str) -> String {
@@ -129,10 +146,15 @@ fn join_hint(members: &str) -> String {
 }
 
 fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failure {
-    let held = marker.as_ref().map_or("a library".to_owned(), |marker| format!("cluster {}", marker.cluster.short()));
-    let lost = lost.because(format!("{} says that it held {held}; nothing was changed", path.display()));
+    let held = marker
+        .as_ref()
+        .map_or("a library".to_owned(), |marker| format!("cluster {}", marker.cluster.short()));
+    let lost =
+        lost.because(format!("{} says that it held {held}; nothing was changed", path.display()));
     match marker.filter(|marker| !marker.members.is_empty()) {
-        Some(marker) => lost.because("`--new` begins an empty library").hint(join_hint(&marker.members.join(","))),
+        Some(marker) => lost
+            .because("`--new` begins an empty library")
+            .hint(join_hint(&marker.members.join(","))),
         None => lost.hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
     }
 }
@@ -148,5 +170,10 @@ async fn living_member(marker: &NodeMarker) -> Option<&String> {
         }
     };
     let clusters = join_all(marker.members.iter().map(cluster_at)).await;
-    marker.members.iter().zip(clusters).find(|(_, cluster)| *cluster == Some(marker.cluster)).map(|(addr, _)| addr)
+    marker
+        .members
+        .iter()
+        .zip(clusters)
+        .find(|(_, cluster)| *cluster == Some(marker.cluster))
+        .map(|(addr, _)| addr)
 }

@@ -45,7 +45,11 @@ pub(crate) fn source_ip(config: &Config) -> Option<IpAddr> {
 ///
 /// # Errors
 /// When the cluster refuses the node for good.
-pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
+pub(crate) async fn join_cluster(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
     let own_addr = config.node.advertised_addr();
     let members = &other_nodes(config, members);
     match data.identity.stage {
@@ -60,7 +64,8 @@ pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &
     }
     let (answer, seeds) = ask_until_admitted(data, config, members, false).await?;
     let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
-        Failure::new(ErrorCode::Internal, "the id of the cluster is not valid").because(&answer.cluster_id)
+        Failure::new(ErrorCode::Internal, "the id of the cluster is not valid")
+            .because(&answer.cluster_id)
     })?;
     let node = NodeId(answer.node);
     data.set_admitted(cluster, answer.incarnation, node)?;
@@ -76,7 +81,11 @@ pub(crate) async fn join_cluster(data: &mut DataDir, config: &Config, members: &
 
 /// Has a former member admitted without its log. It keeps its chunks, and gets a new id unless the cluster is in a later
 /// incarnation.
-pub(crate) async fn rejoin_cluster(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
+pub(crate) async fn rejoin_cluster(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
     let (previous, members) = (data.identity.node, other_nodes(config, members));
     if members.is_empty() {
         return Err(Failure::new(
@@ -84,7 +93,9 @@ pub(crate) async fn rejoin_cluster(data: &mut DataDir, config: &Config, members:
             format!("{previous} needs the metadata of another node, and knows none"),
         )
         .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
-        .because("the only node of a library needs a saved snapshot: see `vsd snapshot load --help`")
+        .because(
+            "the only node of a library needs a saved snapshot: see `vsd snapshot load --help`",
+        )
         .hint("name a node of its cluster: `vsd rejoin HOST:PORT`"));
     }
     let (answer, seeds) = ask_until_admitted(data, config, &members, true).await?;
@@ -120,7 +131,10 @@ async fn ask_until_admitted(
             return Ok(admitted);
         }
         if round % WARN_EVERY_ROUNDS == 0 {
-            tracing::warn!(members = members.join(","), "not admitted to the cluster yet; retrying");
+            tracing::warn!(
+                members = members.join(","),
+                "not admitted to the cluster yet; retrying"
+            );
             if without_log && round > 0 {
                 tracing::warn!(
                     "if the others have no quorum without this node, see `vsd recover --help` on one of them"
@@ -134,7 +148,11 @@ async fn ask_until_admitted(
 
 /// Lets a node that was a member learn the others' addresses, and join a later incarnation of its cluster. Nobody needs
 /// to answer.
-async fn return_as_member(data: &mut DataDir, config: &Config, members: &[String]) -> Result<Seeds, Failure> {
+async fn return_as_member(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
     if !members.is_empty()
         && let Some(incarnation) = read_incarnation(&data.meta())
     {
@@ -165,20 +183,30 @@ async fn send_join_requests(
     let tls = NodeTls::load(config, identity.node)?;
     // a member starts also when the token is gone that it joined with
     let is_returning = !is_new && !without_log;
-    let file = Some(&*config.node.token_file).filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
-    let token =
-        file.map(read_token).filter(|token| token.is_ok() || !is_returning || tls.authority().is_none()).transpose()?;
-    if config.node.needs_tls() && token.is_none() && tls.authority().is_none() && !members.is_empty() {
-        return Err(
-            Failure { code: ErrorCode::Config, ..token_needed() }.because("or with `--insecure`, if it has no TLS")
-        );
+    let file = Some(&*config.node.token_file)
+        .filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
+    let token = file
+        .map(read_token)
+        .filter(|token| token.is_ok() || !is_returning || tls.authority().is_none())
+        .transpose()?;
+    if config.node.needs_tls()
+        && token.is_none()
+        && tls.authority().is_none()
+        && !members.is_empty()
+    {
+        return Err(Failure { code: ErrorCode::Config, ..token_needed() }
+            .because("or with `--insecure`, if it has no TLS"));
     }
     let request = v1::JoinRequest {
         secret: token.map(|token| token.secret.0.to_vec()).unwrap_or_default(),
         key: identity.join_key.map(|key| key.to_string()).unwrap_or_default(),
         addr: config.node.advertised_addr(),
         zone: config.node.zone.clone(),
-        roles: crate::config::node_spec(config).roles.iter().map(|role| role.as_str().to_owned()).collect(),
+        roles: crate::config::node_spec(config)
+            .roles
+            .iter()
+            .map(|role| role.as_str().to_owned())
+            .collect(),
         version: NodeSpec::own_version(),
         without_log,
         cluster_id: if is_new { String::new() } else { identity.cluster.to_string() },
@@ -206,16 +234,24 @@ async fn send_join_requests(
                 if !answer.tls.is_empty() {
                     tls.import(&answer.tls, NodeId(answer.node))?;
                 }
-                let seeds = answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
+                let seeds = answer
+                    .members
+                    .iter()
+                    .map(|member| (NodeId(member.id), member.addr.clone()))
+                    .collect();
                 return Ok(Some((answer, seeds)));
             }
-            Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Untrusted && is_returning => {
+            Err(PeerError::Refused(failure))
+                if failure.code == ErrorCode::Untrusted && is_returning =>
+            {
                 tracing::warn!(member, %failure, "the member is not trusted; {JOIN_HINT}")
             }
             Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Untrusted => {
                 return Err(failure.hint(JOIN_HINT));
             }
-            Err(PeerError::Refused(failure)) if !failure.code.is_retryable() => return Err(failure),
+            Err(PeerError::Refused(failure)) if !failure.code.is_retryable() => {
+                return Err(failure);
+            }
             Err(why) => tracing::debug!(member, %why, "the member did not admit this node"),
         }
     }

@@ -9,7 +9,8 @@ use vs_core::{
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
 use vsd_core::maintenance::{
-    CompactionReport, MaintenanceAction, MaintenanceConfig, RunState, ScrubCounters, ScrubReport, ScrubStatus,
+    CompactionReport, MaintenanceAction, MaintenanceConfig, RunState, ScrubCounters, ScrubReport,
+    ScrubStatus,
 };
 
 use super::worker::MaintenanceWorker;
@@ -28,7 +29,11 @@ pub(crate) struct MaintenanceService {
 
 impl MaintenanceService {
     /// Starts a worker for each directory.
-    pub(crate) fn start(node: NodeId, dirs: &Arc<[Directory]>, config: MaintenanceConfig) -> Result<Self, Failure> {
+    pub(crate) fn start(
+        node: NodeId,
+        dirs: &Arc<[Directory]>,
+        config: MaintenanceConfig,
+    ) -> Result<Self, Failure> {
         let workers = MaintenanceWorker::start_all(dirs, config);
         let workers = workers.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot start the maintenance threads").because(error)
@@ -53,7 +58,10 @@ impl MaintenanceService {
         Ok(self.workers.iter().map(status).collect())
     }
 
-    pub(crate) async fn control(&self, request: v1::OrderCareRequest) -> Result<v1::OrderCareResponse, Failure> {
+    pub(crate) async fn control(
+        &self,
+        request: v1::OrderCareRequest,
+    ) -> Result<v1::OrderCareResponse, Failure> {
         let action = match request.action() {
             CareAction::Unspecified => return Err(invalid("no action named")),
             CareAction::Start => MaintenanceAction::Start,
@@ -61,13 +69,17 @@ impl MaintenanceService {
             CareAction::Resume => MaintenanceAction::Resume,
             CareAction::Stop => MaintenanceAction::Stop,
         };
-        let percent = |percent| u8::try_from(percent).ok().filter(|percent| (1..100).contains(percent));
+        let percent =
+            |percent| u8::try_from(percent).ok().filter(|percent| (1..100).contains(percent));
         let garbage_percent = match request.garbage_percent {
             None => None,
-            Some(asked) => Some(percent(asked).ok_or_else(|| invalid("garbage_percent is not between 1 and 99"))?),
+            Some(asked) => Some(
+                percent(asked).ok_or_else(|| invalid("garbage_percent is not between 1 and 99"))?,
+            ),
         };
         let job = request.job();
-        let mut answer = v1::OrderCareResponse { node: self.node.0, ..v1::OrderCareResponse::default() };
+        let mut answer =
+            v1::OrderCareResponse { node: self.node.0, ..v1::OrderCareResponse::default() };
         if request.dry_run {
             if (job, action) == (CareJob::Compact, MaintenanceAction::Start) {
                 answer.plan = self.plan_compaction(garbage_percent).await?;
@@ -86,35 +98,44 @@ impl MaintenanceService {
     }
 
     /// What a compaction would do now.
-    async fn plan_compaction(&self, garbage_percent: Option<u8>) -> Result<Vec<v1::CompactPlan>, Failure> {
+    async fn plan_compaction(
+        &self,
+        garbage_percent: Option<u8>,
+    ) -> Result<Vec<v1::CompactPlan>, Failure> {
         let workers = Arc::clone(&self.workers);
         let plan = move || {
             let mut all = Vec::new();
             for worker in workers.iter() {
                 let dir = worker.dir().id().0;
-                all.extend(worker.plan_compaction(garbage_percent)?.into_iter().map(|planned| v1::CompactPlan {
-                    dir,
-                    superblock: planned.superblock,
-                    move_bytes: planned.move_bytes,
-                    free_bytes: planned.free_bytes,
+                all.extend(worker.plan_compaction(garbage_percent)?.into_iter().map(|planned| {
+                    v1::CompactPlan {
+                        dir,
+                        superblock: planned.superblock,
+                        move_bytes: planned.move_bytes,
+                        free_bytes: planned.free_bytes,
+                    }
                 }));
             }
             Ok::<_, io::Error>(all)
         };
         let planned = tokio::task::spawn_blocking(plan).await.map_err(io::Error::other).flatten();
-        planned.map_err(|error| Failure::new(ErrorCode::Internal, "cannot read the superblocks").because(error))
+        planned.map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot read the superblocks").because(error)
+        })
     }
 
     /// All metrics, each with its help and type before its values.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let counts: Vec<_> = self.workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
+        let counts: Vec<_> =
+            self.workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
         for (name, help, of) in COUNTERS {
             let values = || counts.iter().map(|(dir, counts)| (*dir, of(counts)));
             to.total(name, help, values().map(|(_, value)| value).sum());
             to.per_dir(name, help, values());
         }
         let running = |state| u64::from(state == RunState::Running);
-        let scrubs: Vec<_> = self.workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
+        let scrubs: Vec<_> =
+            self.workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
         let states = scrubs.iter().map(|(dir, status)| (*dir, running(status.state)));
         to.per_dir("scrubbing", "1 while chunks are being checked.", states);
         let ended = |last: &ScrubReport| last.ended_at_ms / 1_000;
@@ -123,7 +144,8 @@ impl MaintenanceService {
         };
         let help = "When every chunk had been checked last, in seconds since 1970.";
         to.per_dir("scrub_ended_timestamp_seconds", help, scrubs.iter().filter_map(complete));
-        let compacting = self.workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
+        let compacting =
+            self.workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
         to.per_dir("compacting", "1 while superblocks are being compacted.", compacting);
     }
 }
@@ -134,8 +156,12 @@ type Counter = (&'static str, &'static str, fn(&ScrubCounters) -> u64);
 const COUNTERS: &[Counter] = &[
     ("scrubbed_chunks_total", "Chunks that a scrub checked.", |counts| counts.scrubbed_chunks),
     ("scrubbed_bytes_total", "Bytes of those chunks.", |counts| counts.scrubbed_bytes),
-    ("scrub_damaged_total", "Times that a scrub found a chunk damaged.", |counts| counts.scrub_damaged),
-    ("scrub_unreadable_total", "Times that a scrub could not read a chunk.", |counts| counts.scrub_unreadable),
+    ("scrub_damaged_total", "Times that a scrub found a chunk damaged.", |counts| {
+        counts.scrub_damaged
+    }),
+    ("scrub_unreadable_total", "Times that a scrub could not read a chunk.", |counts| {
+        counts.scrub_unreadable
+    }),
     ("scrub_passes_total", "Times that every chunk was checked.", |counts| counts.scrub_passes),
 ];
 
@@ -172,10 +198,15 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
     let mut notes = Vec::new();
     if status.is_rate_raised {
         let rate = human_bytes(status.bytes_per_s_max);
-        notes.push(format!("storage.scrub_rate is too low to check every chunk within 30 days: raised to {rate}/s"));
+        notes.push(format!(
+            "storage.scrub_rate is too low to check every chunk within 30 days: raised to {rate}/s"
+        ));
     }
     if status.unreadable > 0 {
-        notes.push(format!("the disk did not answer {} times; the log names the chunks", status.unreadable));
+        notes.push(format!(
+            "the disk did not answer {} times; the log names the chunks",
+            status.unreadable
+        ));
     }
     v1::CareStatus {
         dir: worker.dir().id().0,
@@ -228,7 +259,12 @@ fn compaction_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         bytes_per_s_max: status.bytes_per_s_max,
         eta_ms: status.eta.map(as_millis),
         next_at_ms: status.next_in.map(due_at_ms),
-        notes: status.blocked_by.iter().map(|why| format!("blocked: {why}")).chain(blocked).collect(),
+        notes: status
+            .blocked_by
+            .iter()
+            .map(|why| format!("blocked: {why}"))
+            .chain(blocked)
+            .collect(),
         ..v1::CareStatus::default()
     }
 }

@@ -18,11 +18,14 @@ use futures::executor::block_on;
 use serde::{Deserialize, Serialize};
 use vsd_core::{
     maintenance::{
-        self, BURST_BYTES, COMPACTION_BATCH_BYTES, ChunkCursor, CompactionConfig, CompactionStatus, MaintenanceAction,
-        MaintenanceConfig, MaintenanceEvent, MaintenanceHost, MaintenanceState, ScrubConfig, ScrubCounters,
-        ScrubStatus, run_maintenance,
+        self, BURST_BYTES, COMPACTION_BATCH_BYTES, ChunkCursor, CompactionConfig, CompactionStatus,
+        MaintenanceAction, MaintenanceConfig, MaintenanceEvent, MaintenanceHost, MaintenanceState,
+        ScrubConfig, ScrubCounters, ScrubStatus, run_maintenance,
     },
-    storage::{ChunkKey, Compaction, Disk, EngineReader, RetireError, Stats, WriteError, WriteOp, WriteOutcome},
+    storage::{
+        ChunkKey, Compaction, Disk, EngineReader, RetireError, Stats, WriteError, WriteOp,
+        WriteOutcome,
+    },
 };
 
 use crate::{
@@ -89,14 +92,29 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
     ///
     /// # Errors
     /// When no thread can be started.
-    fn start(dirs: Arc<[Directory<D>]>, dir_index: usize, config: MaintenanceConfig) -> io::Result<Self> {
+    fn start(
+        dirs: Arc<[Directory<D>]>,
+        dir_index: usize,
+        config: MaintenanceConfig,
+    ) -> io::Result<Self> {
         let saved = load_saved(&dirs[dir_index]);
-        let damaged = saved.iter().flat_map(|saved| &saved.damaged).map(|position| position.0).collect();
-        let state =
-            Mutex::new(MaintenanceState::restore(config, saved.map(|saved| saved.checkpoint), damaged, wall_ms()));
+        let damaged =
+            saved.iter().flat_map(|saved| &saved.damaged).map(|position| position.0).collect();
+        let state = Mutex::new(MaintenanceState::restore(
+            config,
+            saved.map(|saved| saved.checkpoint),
+            damaged,
+            wall_ms(),
+        ));
         let (name, began) = (format!("maintain-{}", dirs[dir_index].id()), Instant::now());
-        let shared =
-            Arc::new(WorkerShared { dirs, dir_index, began, state, flags: Mutex::default(), wakeup: Condvar::new() });
+        let shared = Arc::new(WorkerShared {
+            dirs,
+            dir_index,
+            began,
+            state,
+            flags: Mutex::default(),
+            wakeup: Condvar::new(),
+        });
         let of_thread = Arc::clone(&shared);
         let thread = thread::Builder::new().name(name).spawn(move || {
             if let Err(error) = rustix::process::setpriority_process(None, NICE) {
@@ -111,22 +129,32 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
     ///
     /// # Errors
     /// When no thread can be started.
-    pub(crate) fn start_all(dirs: &Arc<[Directory<D>]>, config: MaintenanceConfig) -> io::Result<Vec<Self>> {
+    pub(crate) fn start_all(
+        dirs: &Arc<[Directory<D>]>,
+        config: MaintenanceConfig,
+    ) -> io::Result<Vec<Self>> {
         (0..dirs.len()).map(|dir_index| Self::start(Arc::clone(dirs), dir_index, config)).collect()
     }
 
     /// Returns whether the action changed anything.
     pub(crate) fn control_scrub(&self, action: MaintenanceAction) -> bool {
-        let changed = self.shared.with_state(|state| state.apply_scrub_action(action, self.shared.now(), wall_ms()));
+        let changed = self
+            .shared
+            .with_state(|state| state.apply_scrub_action(action, self.shared.now(), wall_ms()));
         self.shared.wake(|flags| flags.has_action = true);
         changed
     }
 
     /// Returns whether the action changed anything. `garbage_percent` is for a start.
-    pub(crate) fn control_compaction(&self, action: MaintenanceAction, garbage_percent: Option<u8>) -> bool {
+    pub(crate) fn control_compaction(
+        &self,
+        action: MaintenanceAction,
+        garbage_percent: Option<u8>,
+    ) -> bool {
         let now = self.shared.now();
-        let changed =
-            self.shared.with_state(|state| state.apply_compaction_action(action, garbage_percent, now, wall_ms()));
+        let changed = self.shared.with_state(|state| {
+            state.apply_compaction_action(action, garbage_percent, now, wall_ms())
+        });
         self.shared.wake(|flags| flags.has_action = true);
         changed
     }
@@ -152,17 +180,25 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
     ///
     /// # Errors
     /// When the disk does not tell the size of a file.
-    pub(crate) fn plan_compaction(&self, garbage_percent: Option<u8>) -> io::Result<Vec<PlannedCompaction>> {
-        let percent = garbage_percent.unwrap_or_else(|| self.shared.with_state(|state| state.garbage_percent()));
+    pub(crate) fn plan_compaction(
+        &self,
+        garbage_percent: Option<u8>,
+    ) -> io::Result<Vec<PlannedCompaction>> {
+        let percent = garbage_percent
+            .unwrap_or_else(|| self.shared.with_state(|state| state.garbage_percent()));
         let reader = self.shared.reader();
-        let taken: BTreeMap<_, _> =
-            reader.superblocks().into_iter().map(|info| (info.number, info.allocated_bytes)).collect();
+        let taken: BTreeMap<_, _> = reader
+            .superblocks()
+            .into_iter()
+            .map(|info| (info.number, info.allocated_bytes))
+            .collect();
         let (mut planned, mut skip) = (Vec::new(), maintenance::blocked_superblocks(&*self.shared));
         while planned.len() < PLAN_MAX
             && let Some(found) = Compaction::plan(reader, percent, &skip)?
         {
             let (superblock, move_bytes) = (found.superblock(), found.bytes_total());
-            let free_bytes = taken.get(&superblock).copied().unwrap_or(0).saturating_sub(move_bytes);
+            let free_bytes =
+                taken.get(&superblock).copied().unwrap_or(0).saturating_sub(move_bytes);
             planned.push(PlannedCompaction { superblock, move_bytes, free_bytes });
             skip.insert(superblock);
         }
@@ -233,7 +269,10 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         ask(self.reader())
     }
 
-    async fn scan_superblocks<T: Send>(&self, look: impl FnOnce(&EngineReader<D>) -> T + Send) -> T {
+    async fn scan_superblocks<T: Send>(
+        &self,
+        look: impl FnOnce(&EngineReader<D>) -> T + Send,
+    ) -> T {
         look(self.reader())
     }
 
@@ -246,10 +285,15 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     }
 
     fn save(&self, damaged: Vec<ChunkKey>, checkpoint: maintenance::MaintenanceCheckpoint) {
-        let saved =
-            MaintenanceFile { format: FORMAT, damaged: damaged.into_iter().map(ChunkCursor).collect(), checkpoint };
+        let saved = MaintenanceFile {
+            format: FORMAT,
+            damaged: damaged.into_iter().map(ChunkCursor).collect(),
+            checkpoint,
+        };
         let text = toml::to_string(&saved).map_err(io::Error::other);
-        if let Err(error) = text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text)) {
+        if let Err(error) =
+            text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text))
+        {
             tracing::warn!(dir = %self.dir().id(), %error, "cannot write {STATE_FILE}; maintenance starts over after a restart");
         }
     }
@@ -257,7 +301,10 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     async fn wait_for_action(&self, wait: Duration) {
         let flags = self.flags.lock().unwrap_or_else(PoisonError::into_inner);
         let is_quiet = |flags: &mut WakeFlags| !flags.has_action && !flags.stop;
-        let waited = self.wakeup.wait_timeout_while(flags, wait, is_quiet).unwrap_or_else(PoisonError::into_inner);
+        let waited = self
+            .wakeup
+            .wait_timeout_while(flags, wait, is_quiet)
+            .unwrap_or_else(PoisonError::into_inner);
         let (mut flags, _) = waited;
         flags.has_action = false;
     }
@@ -281,7 +328,9 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
             MaintenanceEvent::CompactionFinished(run) => {
                 tracing::info!(%dir, superblocks = run.superblocks, freed_bytes = run.freed_bytes, "compacted");
             }
-            MaintenanceEvent::CompactionBlocked(why) => tracing::warn!(%dir, why, "compaction is blocked"),
+            MaintenanceEvent::CompactionBlocked(why) => {
+                tracing::warn!(%dir, why, "compaction is blocked")
+            }
             MaintenanceEvent::SuperblockBlocked(superblock, chunks) => {
                 tracing::warn!(%dir, superblock, chunks, "cannot compact the superblock: it has damaged chunks");
             }
@@ -303,7 +352,10 @@ fn load_saved<D: Disk + 'static>(dir: &Directory<D>) -> Option<MaintenanceFile> 
             return None;
         }
     };
-    match toml::from_str::<MaintenanceFile>(&text).map_err(|error| error.message().to_owned()).and_then(check_format) {
+    match toml::from_str::<MaintenanceFile>(&text)
+        .map_err(|error| error.message().to_owned())
+        .and_then(check_format)
+    {
         Ok(saved) => Some(saved),
         Err(why) => {
             tracing::warn!(dir = %dir.id(), why, "{STATE_FILE} is not valid; maintenance starts from the beginning");

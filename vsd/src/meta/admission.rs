@@ -22,34 +22,50 @@ use crate::{system::wall_ms, tls::node::Transport};
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub(crate) const JOIN_HINT: &str = "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
+pub(crate) const JOIN_HINT: &str =
+    "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
 
 pub(crate) fn token_needed() -> Failure {
-    Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token").hint(JOIN_HINT)
+    Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token")
+        .hint(JOIN_HINT)
 }
 
 impl MetaNode {
     /// Registers a new node, or takes back one that was a member.
-    pub(crate) async fn admit(&self, join: v1::JoinRequest, transport: Transport) -> Result<v1::JoinResponse, Failure> {
+    pub(crate) async fn admit(
+        &self,
+        join: v1::JoinRequest,
+        transport: Transport,
+    ) -> Result<v1::JoinResponse, Failure> {
         let has_token = self.authorize(&join, transport).await?;
         let me = self.peers.me();
         let node = if join.cluster_id.is_empty() {
             self.register(Command::NodeJoin { key: key_of(&join)?, spec: spec_of(&join)? }).await?
         } else {
             if join.cluster_id != me.cluster.to_string() {
-                return Err(Failure::new(ErrorCode::Conflict, "the node belongs to another cluster")
-                    .because(format!(
-                        "its directory belongs to cluster {}, this is cluster {}",
-                        join.cluster_id, me.cluster
-                    ))
-                    .hint("to join this one, name an empty directory with `--data-dir DIR`"));
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    "the node belongs to another cluster",
+                )
+                .because(format!(
+                    "its directory belongs to cluster {}, this is cluster {}",
+                    join.cluster_id, me.cluster
+                ))
+                .hint("to join this one, name an empty directory with `--data-dir DIR`"));
             }
-            if join.without_log { self.rejoin_without_log(&join).await? } else { self.readmit(&join).await? }
+            if join.without_log {
+                self.rejoin_without_log(&join).await?
+            } else {
+                self.readmit(&join).await?
+            }
         };
         let state = self.state.read();
         let nodes = state.view().all_nodes().map_err(MetaError::from)?;
-        let member =
-            |record: NodeRecord| v1::Member { id: record.id.0, addr: record.spec.addr, ..v1::Member::default() };
+        let member = |record: NodeRecord| v1::Member {
+            id: record.id.0,
+            addr: record.spec.addr,
+            ..v1::Member::default()
+        };
         Ok(v1::JoinResponse {
             cluster_id: me.cluster.to_string(),
             incarnation: me.incarnation,
@@ -64,17 +80,25 @@ impl MetaNode {
     }
 
     /// A member needs its certificate, any other node a token. Returns whether a token was used.
-    async fn authorize(&self, join: &v1::JoinRequest, transport: Transport) -> Result<bool, Failure> {
+    async fn authorize(
+        &self,
+        join: &v1::JoinRequest,
+        transport: Transport,
+    ) -> Result<bool, Failure> {
         let is_new = join.cluster_id.is_empty();
         if transport == Transport::Plain {
             // once the others are on their way to TLS, a node without a log could not follow them
-            let may_join = self.tls.is_open() && (self.tls.authority().is_none() || !is_new && !join.without_log);
+            let may_join = self.tls.is_open()
+                && (self.tls.authority().is_none() || !is_new && !join.without_log);
             return if may_join { Ok(false) } else { Err(token_needed()) };
         }
         self.read_barrier.wait().await?;
         let node = NodeId(join.node);
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
-        if !is_new && transport == Transport::Tls(Some(node)) && known.is_some_and(|known| !known.removed) {
+        if !is_new
+            && transport == Transport::Tls(Some(node))
+            && known.is_some_and(|known| !known.removed)
+        {
             return Ok(false);
         }
         if join.secret.is_empty() {
@@ -86,39 +110,64 @@ impl MetaNode {
         }
         let hash = Hash::of(&join.secret);
         let token = self.state.read().view().token(hash).map_err(MetaError::from)?;
-        let token = check_token(token, "token", wall_ms()).map_err(|failure| failure.hint(JOIN_HINT))?;
+        let token =
+            check_token(token, "token", wall_ms()).map_err(|failure| failure.hint(JOIN_HINT))?;
         if !matches!(token.grant, Grant::Join { .. }) {
             return Err(token_needed().because("this token is one of an account"));
         }
-        let maker =
-            token.account.map(|id| self.state.read().view().account(id)).transpose().map_err(MetaError::from)?;
+        let maker = token
+            .account
+            .map(|id| self.state.read().view().account(id))
+            .transpose()
+            .map_err(MetaError::from)?;
         if maker.flatten().is_some_and(|maker| maker.role != AccountRole::Admin) {
             return Err(token_needed().because("who made this token is no longer an admin"));
         }
         self.proposals
-            .propose(CommandOrigin::Node, AccessCommand::TokenUse { hash, key: key_of(join)? }.into())
+            .propose(
+                CommandOrigin::Node,
+                AccessCommand::TokenUse { hash, key: key_of(join)? }.into(),
+            )
             .await?
             .into_result()?;
         Ok(true)
     }
 
     /// Leaves out a member that only tells its address, and an attempt that will be repeated.
-    pub(crate) fn audit_join(&self, join: &v1::JoinRequest, from: IpAddr, answer: &Result<v1::JoinResponse, Failure>) {
+    pub(crate) fn audit_join(
+        &self,
+        join: &v1::JoinRequest,
+        from: IpAddr,
+        answer: &Result<v1::JoinResponse, Failure>,
+    ) {
         let (who, outcome) = match answer {
-            Ok(answer) if !answer.tls.is_empty() || answer.node != join.node => (NodeId(answer.node).to_string(), "ok"),
+            Ok(answer) if !answer.tls.is_empty() || answer.node != join.node => {
+                (NodeId(answer.node).to_string(), "ok")
+            }
             Err(failure) if !failure.code.is_retryable() => (String::new(), failure.code.name()),
             _ => return,
         };
-        let token = if join.secret.is_empty() { String::new() } else { Hash::of(&join.secret).short() };
+        let token =
+            if join.secret.is_empty() { String::new() } else { Hash::of(&join.secret).short() };
         let (from, action, subject, outcome) =
             (from.to_string(), "Peer/Join".to_owned(), join.addr.clone(), outcome.to_owned());
-        self.audit.record(AuditFacts { who, token, from, action, subject, outcome, is_refusal: answer.is_err() });
+        self.audit.record(AuditFacts {
+            who,
+            token,
+            from,
+            action,
+            subject,
+            outcome,
+            is_refusal: answer.is_err(),
+        });
     }
 
     async fn register(&self, command: Command) -> Result<NodeId, Failure> {
         match self.proposals.propose(CommandOrigin::Node, command).await?.into_result()? {
             Response::Node { node, .. } => Ok(node),
-            other => Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}"))),
+            other => {
+                Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}")))
+            }
         }
     }
 
@@ -132,13 +181,18 @@ impl MetaNode {
             }
         }
         let previous = NodeId(join.node);
-        if previous == self.node || probe_node(&self.peers, previous, PROBE_TIMEOUT).await.answered {
-            return Err(Failure::new(ErrorCode::Conflict, format!("{previous} is running elsewhere"))
-                .because("this directory is a copy of that node's; nothing was changed")
-                .hint("join as a new node with an empty one: `--data-dir DIR`"));
+        if previous == self.node || probe_node(&self.peers, previous, PROBE_TIMEOUT).await.answered
+        {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{previous} is running elsewhere"),
+            )
+            .because("this directory is a copy of that node's; nothing was changed")
+            .hint("join as a new node with an empty one: `--data-dir DIR`"));
         }
         self.read_barrier.wait().await?;
-        self.register(Command::NodeRejoin { key: key_of(join)?, spec: spec_of(join)?, previous }).await
+        self.register(Command::NodeRejoin { key: key_of(join)?, spec: spec_of(join)?, previous })
+            .await
     }
 
     /// Takes a node back under its old id, and records its address; [`crate::raft::offline`] says why one of an earlier
@@ -155,12 +209,17 @@ impl MetaNode {
         let membership = self.leadership.metrics().membership_config;
         if known.as_ref().is_some_and(|known| known.removed) {
             let member = self.peers.addr(self.node).unwrap_or_default();
-            return Err(Failure { code: ErrorCode::Conflict, ..MetaError::Removed { node, member }.into() });
+            return Err(Failure {
+                code: ErrorCode::Conflict,
+                ..MetaError::Removed { node, member }.into()
+            });
         }
         let readmitted = match known {
             // a node that never left only reports its address
             Some(known) if !is_older && known.spec.addr == join.addr => return Ok(node),
-            Some(_) if is_older && membership.membership().voter_ids().any(|voter| voter == node.0) => {
+            Some(_)
+                if is_older && membership.membership().voter_ids().any(|voter| voter == node.0) =>
+            {
                 Err(Reason::NodeInIncarnation { node, incarnation: me.incarnation }.into())
             }
             _ => {
@@ -182,7 +241,8 @@ impl MetaNode {
             }
             _ => "its directory was not changed",
         };
-        let hint = "keep that directory, and join as a new node with an empty one: `--data-dir DIR`";
+        let hint =
+            "keep that directory, and join as a new node with an empty one: `--data-dir DIR`";
         Err(Failure::from(refused).because(why).hint(hint))
     }
 }
@@ -193,6 +253,13 @@ fn key_of(join: &v1::JoinRequest) -> Result<Uuid, Failure> {
 
 fn spec_of(join: &v1::JoinRequest) -> Result<NodeSpec, Failure> {
     let roles: Result<_, ()> = join.roles.iter().map(|role| role.parse()).collect();
-    let roles = roles.map_err(|()| Failure::new(ErrorCode::Invalid, "this release does not know one of the roles"))?;
-    Ok(NodeSpec { addr: join.addr.clone(), zone: join.zone.clone(), roles, version: join.version.clone() })
+    let roles = roles.map_err(|()| {
+        Failure::new(ErrorCode::Invalid, "this release does not know one of the roles")
+    })?;
+    Ok(NodeSpec {
+        addr: join.addr.clone(),
+        zone: join.zone.clone(),
+        roles,
+        version: join.version.clone(),
+    })
 }

@@ -44,7 +44,13 @@ impl AuditLog {
     pub(crate) fn record(&self, mut facts: AuditFacts) -> oneshot::Receiver<()> {
         facts.subject = redact(&facts.subject);
         facts.subject.truncate(facts.subject.floor_char_boundary(SUBJECT_BYTES_MAX));
-        let entry = AuditEntry { id: Uuid::new_v4(), wall_ms: wall_ms(), node: NodeId::default(), facts, count: 1 };
+        let entry = AuditEntry {
+            id: Uuid::new_v4(),
+            wall_ms: wall_ms(),
+            node: NodeId::default(),
+            facts,
+            count: 1,
+        };
         let (waiter, written) = oneshot::channel();
         if entry.facts.is_refusal {
             lock(&self.refusals).push(entry);
@@ -57,7 +63,12 @@ impl AuditLog {
         written
     }
 
-    pub(super) async fn run(self: Arc<Self>, node: NodeId, proposals: Proposals, state: StateStore) {
+    pub(super) async fn run(
+        self: Arc<Self>,
+        node: NodeId,
+        proposals: Proposals,
+        state: StateStore,
+    ) {
         let began = Instant::now();
         loop {
             let _ = timeout(INTERVAL, self.has_changes.notified()).await;
@@ -67,11 +78,14 @@ impl AuditLog {
             if matches!(state.read().view().security(), Ok(None)) {
                 continue;
             }
-            let is_due =
-                entries.is_empty() && state.read().view().expired_audit(wall_ms()).is_ok_and(|old| !old.is_empty());
+            let is_due = entries.is_empty()
+                && state.read().view().expired_audit(wall_ms()).is_ok_and(|old| !old.is_empty());
             for batch in entries.chunks(AUDIT_BATCH_MAX).chain(is_due.then_some(&[][..])) {
                 while proposals
-                    .propose(CommandOrigin::Node, AccessCommand::Audit { entries: batch.to_vec() }.into())
+                    .propose(
+                        CommandOrigin::Node,
+                        AccessCommand::Audit { entries: batch.to_vec() }.into(),
+                    )
                     .await
                     .is_err()
                 {

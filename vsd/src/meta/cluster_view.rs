@@ -37,7 +37,8 @@ use crate::{
 
 /// How full the disks are of those nodes that have reported it.
 pub(crate) fn disk_usage(nodes: &[v1::NodeInfo]) -> BTreeMap<NodeId, DiskUsage> {
-    let known = nodes.iter().filter(|node| node.disk_total_bytes > 0 || node.disk_room_bytes.is_some());
+    let known =
+        nodes.iter().filter(|node| node.disk_total_bytes > 0 || node.disk_room_bytes.is_some());
     let usage = |node: &v1::NodeInfo| DiskUsage {
         used_bytes: node.disk_used_bytes,
         total_bytes: node.disk_total_bytes,
@@ -117,7 +118,11 @@ impl ClusterMonitor {
     pub(crate) fn heartbeat_answer(&self) -> v1::ClusterState {
         let last = self.0.state_sender.borrow().clone();
         let is_own = last.leader == Some(self.0.leadership.node().0);
-        if is_own && last.nodes.len() > FRESH_ANSWER_NODES_MAX { (*last).clone() } else { self.current() }
+        if is_own && last.nodes.len() > FRESH_ANSWER_NODES_MAX {
+            (*last).clone()
+        } else {
+            self.current()
+        }
     }
 
     pub(crate) fn watch(&self) -> watch::Receiver<Arc<v1::ClusterState>> {
@@ -182,7 +187,8 @@ impl ClusterMonitor {
         let term = self.0.leadership.leader_term();
 
         if term.is_some() && term != *watched_term {
-            *lock(&self.0.health) = FailureDetector::new(&self.0.timing, self.0.leadership.now_ms());
+            *lock(&self.0.health) =
+                FailureDetector::new(&self.0.timing, self.0.leadership.now_ms());
             *lock(&self.0.reports) = self.previous_reports();
         }
         *watched_term = term;
@@ -190,13 +196,18 @@ impl ClusterMonitor {
 
     /// What the previous leader sent: a new leader uses it until the others report.
     fn previous_reports(&self) -> HashMap<NodeId, v1::HeartbeatRequest> {
-        let Some((at, mut received)) = lock(&self.0.leader_state).take() else { return HashMap::new() };
+        let Some((at, mut received)) = lock(&self.0.leader_state).take() else {
+            return HashMap::new();
+        };
         for heard_ms in received.nodes.iter_mut().filter_map(|node| node.heard_ms.as_mut()) {
             *heard_ms += as_millis(at.elapsed());
         }
         let member = |id| received.members.iter().find(|member| member.id == id).cloned();
         let report = |node: &v1::NodeInfo| {
-            (NodeId(node.id), v1::HeartbeatRequest { member: member(node.id), node: Some(node.clone()) })
+            (
+                NodeId(node.id),
+                v1::HeartbeatRequest { member: member(node.id), node: Some(node.clone()) },
+            )
         };
         received.nodes.iter().map(report).collect()
     }
@@ -205,15 +216,20 @@ impl ClusterMonitor {
         loop {
             if let CurrentLeader::Other(leader) = self.0.leadership.current_leader() {
                 let report = self.own_report();
-                let asked = self.0.peers.call(leader, STATUS_HEARTBEAT_TIMEOUT, report, |mut to, request| async move {
-                    to.heartbeat(request).await
-                });
+                let asked = self.0.peers.call(
+                    leader,
+                    STATUS_HEARTBEAT_TIMEOUT,
+                    report,
+                    |mut to, request| async move { to.heartbeat(request).await },
+                );
                 match asked.await {
                     Ok(v1::HeartbeatResponse { state: Some(state) }) => {
                         *lock(&self.0.leader_state) = Some((Instant::now(), state));
                     }
                     Ok(_) => {}
-                    Err(error) => tracing::debug!(%leader, %error, "heartbeat to the leader failed"),
+                    Err(error) => {
+                        tracing::debug!(%leader, %error, "heartbeat to the leader failed")
+                    }
                 }
             }
             let leads = self.0.leadership.current_leader();
@@ -226,7 +242,10 @@ impl ClusterMonitor {
 
     fn own_report(&self) -> v1::HeartbeatRequest {
         let metrics = self.0.leadership.metrics();
-        v1::HeartbeatRequest { member: Some(self.own_member(&metrics)), node: Some(self.own_node()) }
+        v1::HeartbeatRequest {
+            member: Some(self.own_member(&metrics)),
+            node: Some(self.own_node()),
+        }
     }
 
     fn own_node(&self) -> v1::NodeInfo {
@@ -268,7 +287,9 @@ impl ClusterMonitor {
         state.quorum = state.voters / 2 + 1;
         state.at_ms = wall_ms();
         state.elections = elected.count;
-        if let (CurrentLeader::ThisNode, Some(last)) | (CurrentLeader::Other(_), Some(last)) = (leads, elected.last) {
+        if let (CurrentLeader::ThisNode, Some(last)) | (CurrentLeader::Other(_), Some(last)) =
+            (leads, elected.last)
+        {
             state.last_election_ms = state.last_election_ms.or(Some(as_millis(last.elapsed())));
         }
         for node in &mut state.nodes {
@@ -291,10 +312,15 @@ impl ClusterMonitor {
         for (id, _) in membership.nodes() {
             let node = NodeId(*id);
             if node == self.0.leadership.node() {
-                members.push(v1::Member { heartbeat_ms: Some(0), r#match: own.last, ..own.clone() });
+                members.push(v1::Member {
+                    heartbeat_ms: Some(0),
+                    r#match: own.last,
+                    ..own.clone()
+                });
                 continue;
             }
-            let mut member = reports.get(&node).and_then(|report| report.member.clone()).unwrap_or_default();
+            let mut member =
+                reports.get(&node).and_then(|report| report.member.clone()).unwrap_or_default();
             member.id = *id;
             member.addr = self.0.peers.addr(node).unwrap_or_default();
             member.voter = membership.voter_ids().any(|voter| voter == *id);
@@ -302,7 +328,8 @@ impl ClusterMonitor {
             member.lag = own.last.saturating_sub(member.r#match);
             member.heartbeat_ms = self.0.peers.last_answer(node).map(|at| as_millis(at.elapsed()));
             // a node that does not answer is not shown as taking part
-            let is_down = self.liveness(node).0 == NodeState::Down || self.0.peers.since_answer(node) > CONTACT_TIMEOUT;
+            let is_down = self.liveness(node).0 == NodeState::Down
+                || self.0.peers.since_answer(node) > CONTACT_TIMEOUT;
             member.state = match (is_down, member.voter) {
                 (true, _) => "down",
                 (false, true) if member.state == "candidate" => "candidate",
@@ -316,12 +343,18 @@ impl ClusterMonitor {
             if node == self.0.leadership.node() {
                 return (self.own_node(), NodeState::Up, Some(0));
             }
-            let live = reports.get(&node).and_then(|report| report.node.clone()).unwrap_or_default();
+            let live =
+                reports.get(&node).and_then(|report| report.node.clone()).unwrap_or_default();
             let (now_ms, health) = (self.0.leadership.now_ms(), lock(&self.0.health));
             let silent_ms = health.silent_ms(node, now_ms);
             // until it reports, its last heartbeat is the one that the previous leader got
-            let heard_ms = health.since_heartbeat_ms(node, now_ms).or(live.heard_ms.map(|ms| ms + silent_ms));
-            (v1::NodeInfo { silent_ms: Some(silent_ms), ..live }, health.state(node, now_ms), heard_ms)
+            let heard_ms =
+                health.since_heartbeat_ms(node, now_ms).or(live.heard_ms.map(|ms| ms + silent_ms));
+            (
+                v1::NodeInfo { silent_ms: Some(silent_ms), ..live },
+                health.state(node, now_ms),
+                heard_ms,
+            )
         })?;
         let epoch = view.current_epoch()?.map_or(0, |epoch| epoch.0);
         Ok(v1::ClusterState { members, nodes, epoch, ..v1::ClusterState::default() })
@@ -358,7 +391,8 @@ impl ClusterMonitor {
             let own = self.own_node();
             update_state(node, NodeState::seen_by_itself);
             (node.chunks, node.chunk_bytes) = (own.chunks, own.chunk_bytes);
-            (node.disk_used_bytes, node.disk_total_bytes) = (own.disk_used_bytes, own.disk_total_bytes);
+            (node.disk_used_bytes, node.disk_total_bytes) =
+                (own.disk_used_bytes, own.disk_total_bytes);
             node.disk_room_bytes = own.disk_room_bytes;
             (node.damaged, node.dirs_changed) = (own.damaged, own.dirs_changed);
         }
@@ -376,7 +410,9 @@ impl ClusterMonitor {
             voter: membership.voter_ids().any(|voter| voter == *id),
             ..v1::Member::default()
         };
-        let nodes = node_infos(&view, &self.0.layouts, |_| (v1::NodeInfo::default(), NodeState::Unknown, None))?;
+        let nodes = node_infos(&view, &self.0.layouts, |_| {
+            (v1::NodeInfo::default(), NodeState::Unknown, None)
+        })?;
         let epoch = view.current_epoch()?.map_or(0, |epoch| epoch.0);
         let members = membership.nodes().map(member).collect();
         Ok(v1::ClusterState { members, nodes, epoch, ..v1::ClusterState::default() })
@@ -388,7 +424,11 @@ fn log_state_changes(before: &v1::ClusterState, now: &v1::ClusterState) {
     for node in &now.nodes {
         // one that has just joined may not have been heard yet
         let unlisted = if before.nodes.is_empty() { "up" } else { "unknown" };
-        let was = before.nodes.iter().find(|other| other.id == node.id).map_or(unlisted, |other| other.state.as_str());
+        let was = before
+            .nodes
+            .iter()
+            .find(|other| other.id == node.id)
+            .map_or(unlisted, |other| other.state.as_str());
         let (id, now) = (NodeId(node.id), node.state.as_str());
         match now {
             _ if was == now || was == "unknown" => {}
@@ -432,10 +472,15 @@ fn node_infos(
     let records = view.all_nodes()?;
     let node = |record: NodeRecord| {
         let (live, shown, heard_ms) = live(record.id);
-        let placed = layout.as_ref().and_then(|layout| layout.nodes.iter().find(|node| node.id == record.id));
+        let placed = layout
+            .as_ref()
+            .and_then(|layout| layout.nodes.iter().find(|node| node.id == record.id));
         let weight_milli = placed.map_or(0, |node| node.weight_milli);
         let state = shown.as_str().to_owned();
-        node_info(&record, v1::NodeInfo { state, leader: false, weight_milli, heard_ms, voter: false, ..live })
+        node_info(
+            &record,
+            v1::NodeInfo { state, leader: false, weight_milli, heard_ms, voter: false, ..live },
+        )
     };
     Ok(records.into_iter().map(node).collect())
 }
@@ -454,14 +499,27 @@ pub(crate) fn addrs_with_role(state: &v1::ClusterState, role: Role) -> Vec<Strin
 
 /// A node as it is registered, with the live values of `live`.
 pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo {
-    let reported =
-        live.roles.iter().filter_map(|name| name.parse().ok()).filter(|role| !Role::REGISTERED.contains(role));
+    let reported = live
+        .roles
+        .iter()
+        .filter_map(|name| name.parse().ok())
+        .filter(|role| !Role::REGISTERED.contains(role));
     v1::NodeInfo {
         id: record.id.0,
         addr: record.spec.addr.clone(),
-        roles: record.spec.roles.iter().copied().chain(reported).map(|role| role.as_str().to_owned()).collect(),
+        roles: record
+            .spec
+            .roles
+            .iter()
+            .copied()
+            .chain(reported)
+            .map(|role| role.as_str().to_owned())
+            .collect(),
         zone: record.zone().to_owned(),
-        state: NodeState::from_name(&live.state).with_desired(record.desired_state, record.removed).as_str().to_owned(),
+        state: NodeState::from_name(&live.state)
+            .with_desired(record.desired_state, record.removed)
+            .as_str()
+            .to_owned(),
         version: record.spec.release().to_owned(),
         command_version: record.spec.command_version(),
         joined_at_ms: record.joined_ms,

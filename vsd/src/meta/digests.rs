@@ -39,15 +39,23 @@ impl Meta {
     ///
     /// # Errors
     /// When the node does not answer.
-    pub(crate) async fn digest_of(&self, node: NodeId, index: u64) -> Result<v1::DigestResponse, PeerError> {
+    pub(crate) async fn digest_of(
+        &self,
+        node: NodeId,
+        index: u64,
+    ) -> Result<v1::DigestResponse, PeerError> {
         if node == self.inner.node {
-            return self.inner.digest(index).await.map_err(|error| PeerError::Refused(error.into()));
+            return self
+                .inner
+                .digest(index)
+                .await
+                .map_err(|error| PeerError::Refused(error.into()));
         }
         let request = v1::DigestRequest { index };
-        let asked = self
-            .inner
-            .peers
-            .call(node, DIGEST_TIMEOUT, request, |mut to, request| async move { to.digest(request).await });
+        let asked =
+            self.inner.peers.call(node, DIGEST_TIMEOUT, request, |mut to, request| async move {
+                to.digest(request).await
+            });
         asked.await
     }
 
@@ -55,15 +63,18 @@ impl Meta {
     ///
     /// # Errors
     /// When it fails.
-    pub(crate) async fn snapshot_on(&self, node: NodeId) -> Result<v1::SnapshotResponse, PeerError> {
+    pub(crate) async fn snapshot_on(
+        &self,
+        node: NodeId,
+    ) -> Result<v1::SnapshotResponse, PeerError> {
         if node == self.inner.node {
             return self.inner.snapshot().await.map_err(|error| PeerError::Refused(error.into()));
         }
         let request = v1::SnapshotRequest {};
-        let asked = self
-            .inner
-            .peers
-            .call(node, SNAPSHOT_TIMEOUT, request, |mut to, request| async move { to.snapshot(request).await });
+        let asked =
+            self.inner.peers.call(node, SNAPSHOT_TIMEOUT, request, |mut to, request| async move {
+                to.snapshot(request).await
+            });
         asked.await
     }
 }
@@ -72,12 +83,15 @@ impl MetaNode {
     /// The digest of the state right after the marked entry at `index`.
     pub(crate) async fn digest(&self, index: u64) -> Result<v1::DigestResponse, MetaError> {
         let mut applied = self.state.watch_applied();
-        let reached = tokio::time::timeout(CATCH_UP, applied.wait_for(|applied| *applied >= index)).await.is_ok();
+        let reached = tokio::time::timeout(CATCH_UP, applied.wait_for(|applied| *applied >= index))
+            .await
+            .is_ok();
         if !reached {
             return Err(MetaError::OutcomeUnknown(CATCH_UP));
         }
         let marked = self.state.take_marked(index);
-        let marked = marked.ok_or_else(|| MetaError::stopped("a snapshot has replaced the marked entry"))?;
+        let marked =
+            marked.ok_or_else(|| MetaError::stopped("a snapshot has replaced the marked entry"))?;
         let digest = tokio::task::spawn_blocking(move || digest(index, &marked)).await;
         digest.map_err(MetaError::stopped)?
     }

@@ -42,7 +42,8 @@ use crate::{
     caller::audit,
     metrics::Metrics,
     raft::{
-        database::OpenError, generation::StateRead, leadership::CurrentLeader, propose::CommandOrigin, types::MetaError,
+        database::OpenError, generation::StateRead, leadership::CurrentLeader,
+        propose::CommandOrigin, types::MetaError,
     },
     system::as_millis,
     tls::node::NodeTls,
@@ -107,7 +108,11 @@ impl Meta {
         let opened = runtime.spawn(start_raft(options)).await;
         match opened.unwrap_or_else(|error| Err(OpenError::Bootstrap(error.to_string()))) {
             Ok(inner) => {
-                let threads = RaftRuntime { runtime: Mutex::new(Some(runtime)), handle, stop: inner.stop.clone() };
+                let threads = RaftRuntime {
+                    runtime: Mutex::new(Some(runtime)),
+                    handle,
+                    stop: inner.stop.clone(),
+                };
                 Ok(Self { inner, threads: Arc::new(threads), catalog: Arc::default() })
             }
             Err(error) => {
@@ -134,7 +139,11 @@ impl Meta {
     ///
     /// # Errors
     /// When there is no answer.
-    pub(crate) async fn propose_for(&self, origin: CommandOrigin, command: Command) -> Result<Response, MetaError> {
+    pub(crate) async fn propose_for(
+        &self,
+        origin: CommandOrigin,
+        command: Command,
+    ) -> Result<Response, MetaError> {
         subject_of(&command).into_iter().for_each(audit);
         let proposed: BoxFuture<'_, _> = Box::pin(self.inner.proposals.propose(origin, command));
         proposed.await
@@ -148,7 +157,12 @@ impl Meta {
         dry_run: bool,
     ) -> Result<StateRead, Failure> {
         let command = command.into();
-        if dry_run { self.dry_run(command).await } else { self.propose_for(origin, command).await }?.into_result()?;
+        if dry_run {
+            self.dry_run(command).await
+        } else {
+            self.propose_for(origin, command).await
+        }?
+        .into_result()?;
         Ok(self.read().await?)
     }
 
@@ -174,7 +188,11 @@ impl Meta {
     /// The state as this node has it.
     pub(crate) fn stale(&self) -> StaleRead {
         let applied = *self.inner.state.watch_applied().borrow();
-        let age = self.inner.leadership.state_age(applied).unwrap_or_else(|| self.inner.state.since_last_entry());
+        let age = self
+            .inner
+            .leadership
+            .state_age(applied)
+            .unwrap_or_else(|| self.inner.state.since_last_entry());
         let age_ms = as_millis(age);
         StaleRead { state: self.inner.state.read(), age_ms }
     }
@@ -183,13 +201,16 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
-    pub(crate) async fn catalog(&self) -> Result<(StateRead, impl Deref<Target = Catalog> + use<>), MetaError> {
+    pub(crate) async fn catalog(
+        &self,
+    ) -> Result<(StateRead, impl Deref<Target = Catalog> + use<>), MetaError> {
         let (node, mut kept) = (self.inner.clone(), self.catalog.clone().lock_owned().await);
         let updated = tokio::task::spawn_blocking(move || {
             let (state, changed) = node.state.generation().read_changes();
             let catalog = match kept.take().zip(changed) {
                 Some((mut catalog, keys)) => {
-                    keys.iter().try_for_each(|key| catalog.update(key, &state.view(), &node.layouts))?;
+                    keys.iter()
+                        .try_for_each(|key| catalog.update(key, &state.view(), &node.layouts))?;
                     catalog
                 }
                 None => Catalog::build(&state.view(), &node.layouts)?,
@@ -269,7 +290,10 @@ impl Meta {
     ///
     /// # Errors
     /// When no other voter can take over.
-    pub(crate) async fn transfer_leadership(&self, to: Option<NodeId>) -> Result<(NodeId, NodeId), MetaError> {
+    pub(crate) async fn transfer_leadership(
+        &self,
+        to: Option<NodeId>,
+    ) -> Result<(NodeId, NodeId), MetaError> {
         self.inner.transfer_leadership(to).await
     }
 
@@ -299,9 +323,14 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
-    pub(crate) async fn layout_with(&self, current: &Layout, nodes: Vec<LayoutNode>) -> Result<Layout, MetaError> {
+    pub(crate) async fn layout_with(
+        &self,
+        current: &Layout,
+        nodes: Vec<LayoutNode>,
+    ) -> Result<Layout, MetaError> {
         let state = self.stale().state;
-        let earlier = next_layout::reusable_layout(&self.inner.layouts, &state.view(), current, &nodes)?;
+        let earlier =
+            next_layout::reusable_layout(&self.inner.layouts, &state.view(), current, &nodes)?;
         drop(state);
         match earlier {
             Some(earlier) => Ok(earlier),
@@ -368,9 +397,21 @@ impl Meta {
                 u64::from(leadership.current_leader() != CurrentLeader::Unknown),
             ),
             ("raft_term", "Current term.", metrics.current_term),
-            ("raft_elections_total", "Leaders that this node saw elected.", leadership.election_stats().count),
-            ("raft_last_index", "Index of the last entry of the log.", metrics.last_log_index.unwrap_or(0)),
-            ("raft_committed_index", "Up to where the log is known to be committed.", leadership.committed_index()),
+            (
+                "raft_elections_total",
+                "Leaders that this node saw elected.",
+                leadership.election_stats().count,
+            ),
+            (
+                "raft_last_index",
+                "Index of the last entry of the log.",
+                metrics.last_log_index.unwrap_or(0),
+            ),
+            (
+                "raft_committed_index",
+                "Up to where the log is known to be committed.",
+                leadership.committed_index(),
+            ),
             ("raft_applied_index", "Up to where the log is applied.", applied),
             ("raft_log_bytes_total", "Bytes of entries written.", self.inner.log.written_bytes()),
         ];

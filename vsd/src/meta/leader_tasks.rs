@@ -126,7 +126,9 @@ impl LeaderTasks {
         let metrics = self.leadership.metrics();
         let membership = metrics.membership_config.membership();
         let nodes = self.state.read().view().all_nodes()?;
-        let new = nodes.into_iter().find(|node| self.can_be_learner(node) && membership.get_node(&node.id.0).is_none());
+        let new = nodes
+            .into_iter()
+            .find(|node| self.can_be_learner(node) && membership.get_node(&node.id.0).is_none());
         Ok(new.map(|node| node.id))
     }
 
@@ -140,8 +142,12 @@ impl LeaderTasks {
         let matched = metrics.replication.clone().unwrap_or_default();
         let last = metrics.last_log_index.unwrap_or(0);
         let records = self.state.read().view().all_nodes()?;
-        let known: BTreeSet<_> =
-            records.iter().map(|node| node.id).chain(voters.clone()).chain(learners.clone()).collect();
+        let known: BTreeSet<_> = records
+            .iter()
+            .map(|node| node.id)
+            .chain(voters.clone())
+            .chain(learners.clone())
+            .collect();
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);
             let (voter, learner) = (voters.contains(&node), learners.contains(&node));
@@ -152,7 +158,8 @@ impl LeaderTasks {
             }
             let (liveness, down_ms) = self.monitor.liveness(node);
             let matched = matched.get(&node.0).copied().flatten();
-            let answers = liveness == NodeState::Up && self.leadership.since_answer(node) <= CONTACT_TIMEOUT;
+            let answers =
+                liveness == NodeState::Up && self.leadership.since_answer(node) <= CONTACT_TIMEOUT;
             Some(ClusterMember {
                 node,
                 is_voter: voter,
@@ -161,13 +168,18 @@ impl LeaderTasks {
                 // a node outside the membership has not been sent anything to answer
                 is_up: answers || !(voter || learner),
                 down_ms,
-                is_caught_up: node == self.leadership.node() || matched.is_some_and(|id| id.index + LAG_MAX >= last),
+                is_caught_up: node == self.leadership.node()
+                    || matched.is_some_and(|id| id.index + LAG_MAX >= last),
             })
         };
         Ok(known.into_iter().filter_map(member).collect())
     }
 
-    async fn reconcile_layout(&self, planner: &mut next_layout::LayoutPlanner, now: Duration) -> Result<(), MetaError> {
+    async fn reconcile_layout(
+        &self,
+        planner: &mut next_layout::LayoutPlanner,
+        now: Duration,
+    ) -> Result<(), MetaError> {
         let usage = disk_usage(&self.monitor.watch().borrow().nodes);
         let observe = |node: NodeId| {
             let (liveness, down_ms) = self.monitor.liveness(node);
@@ -179,7 +191,13 @@ impl LeaderTasks {
             }
         };
         let read = self.state.read();
-        let next = planner.plan_next(&read.view(), &self.layouts, observe, &self.full_nodes.borrow(), now)?;
+        let next = planner.plan_next(
+            &read.view(),
+            &self.layouts,
+            observe,
+            &self.full_nodes.borrow(),
+            now,
+        )?;
         let current = self.layouts.current(&read.view())?;
         drop(read);
         let layout = match (next, current) {
@@ -190,7 +208,8 @@ impl LeaderTasks {
             _ => return Ok(()),
         };
         let (epoch, nodes) = (layout.epoch, layout.nodes.len());
-        let set = self.proposals.propose(CommandOrigin::Node, Command::LayoutSet { layout }).await?;
+        let set =
+            self.proposals.propose(CommandOrigin::Node, Command::LayoutSet { layout }).await?;
         set.into_result().map_err(MetaError::stopped)?;
         tracing::info!(%epoch, nodes, "the layout changed");
         Ok(())
@@ -217,7 +236,8 @@ pub(crate) async fn next_layout(
     relief: FullNodes,
 ) -> Result<Layout, MetaError> {
     let epoch = Epoch(current.epoch.0 + 1);
-    let propose = move || placement::compute_layout_with_full_nodes(epoch, Some(&current), nodes, &relief);
+    let propose =
+        move || placement::compute_layout_with_full_nodes(epoch, Some(&current), nodes, &relief);
     let proposed = tokio::task::spawn_blocking(propose);
     proposed.await.map_err(MetaError::stopped)
 }
@@ -307,7 +327,10 @@ impl Housekeeping {
             if !is_housekeeping_due(self.state.read().tables())? {
                 break;
             }
-            let step = self.proposals.propose(CommandOrigin::Node, Command::Housekeep { limit: STEP_RECORDS }).await?;
+            let step = self
+                .proposals
+                .propose(CommandOrigin::Node, Command::Housekeep { limit: STEP_RECORDS })
+                .await?;
             if !matches!(step, Response::Housekept { more: true, .. }) {
                 break;
             }

@@ -119,7 +119,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     log.claim(options.node)?;
 
     let node = options.node;
-    let existing = state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;
+    let existing =
+        state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;
     let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
     let me = PeerIdentity { cluster: options.cluster, incarnation, node };
     let peers = Peers::new(me, options.source_ip, options.dir.parent(), Handle::current());
@@ -131,8 +132,12 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
 
     let stop = CancellationToken::new();
     let leadership = Leadership::new(node, peers.clone(), raft.metrics());
-    let elections =
-        Elections { raft: raft.clone(), leadership: leadership.clone(), peers: peers.clone(), log: log.clone() };
+    let elections = Elections {
+        raft: raft.clone(),
+        leadership: leadership.clone(),
+        peers: peers.clone(),
+        log: log.clone(),
+    };
     let reader = ReadIndexWorker {
         raft: raft.clone(),
         leadership: leadership.clone(),
@@ -140,10 +145,21 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         applied: state.watch_applied(),
     };
     let read_barrier = ReadBarrier::start(reader, stop.clone());
-    let proposals = Proposals::new(raft.clone(), leadership.clone(), peers.clone(), state.clone(), Handle::current());
+    let proposals = Proposals::new(
+        raft.clone(),
+        leadership.clone(),
+        peers.clone(),
+        state.clone(),
+        Handle::current(),
+    );
     let layouts = LayoutCache::default();
-    let monitor =
-        ClusterMonitor::new(leadership.clone(), peers.clone(), state.clone(), layouts.clone(), options.timing);
+    let monitor = ClusterMonitor::new(
+        leadership.clone(),
+        peers.clone(),
+        state.clone(),
+        layouts.clone(),
+        options.timing,
+    );
     let inner = Arc::new(MetaNode {
         node,
         raft,
@@ -205,7 +221,9 @@ impl MetaNode {
         let failed = |error: &dyn std::fmt::Display| OpenError::Bootstrap(error.to_string());
         let existing = self.raft.is_initialized().await.map_err(|error| failed(&error))?;
         match &options.mode {
-            OpenMode::Existing if !existing => return Err(OpenError::NotBootstrapped { path: options.dir.clone() }),
+            OpenMode::Existing if !existing => {
+                return Err(OpenError::NotBootstrapped { path: options.dir.clone() });
+            }
             OpenMode::Bootstrap(command) if !existing => {
                 let Command::Bootstrap { node, .. } = &**command else {
                     return Err(failed(&"the first command does not begin a cluster"));
@@ -219,23 +237,35 @@ impl MetaNode {
         if matches!(options.mode, OpenMode::Join) {
             return Ok(());
         }
-        let has_voters =
-            |metrics: &leadership::Metrics| metrics.membership_config.membership().voter_ids().next().is_some();
-        let known = self.raft.wait(Some(LEADER_TIMEOUT)).metrics(has_voters, "the voters are known").await;
-        let voters: Vec<_> =
-            known.map_err(|error| failed(&error))?.membership_config.membership().voter_ids().collect();
+        let has_voters = |metrics: &leadership::Metrics| {
+            metrics.membership_config.membership().voter_ids().next().is_some()
+        };
+        let known =
+            self.raft.wait(Some(LEADER_TIMEOUT)).metrics(has_voters, "the voters are known").await;
+        let voters: Vec<_> = known
+            .map_err(|error| failed(&error))?
+            .membership_config
+            .membership()
+            .voter_ids()
+            .collect();
         if voters != [options.node.0] {
             return Ok(());
         }
-        let leads =
-            self.raft.wait(Some(LEADER_TIMEOUT)).state(ServerState::Leader, "a cluster of one leads itself").await;
+        let leads = self
+            .raft
+            .wait(Some(LEADER_TIMEOUT))
+            .state(ServerState::Leader, "a cluster of one leads itself")
+            .await;
         leads.map_err(|error| failed(&error))?;
         self.read_barrier.wait().await.map_err(|error| failed(&error))?;
         if let OpenMode::Bootstrap(first) = &options.mode
             && self.state.read().view().cluster().map_err(|error| failed(&error))?.is_none()
         {
             let answer = self.proposals.propose(CommandOrigin::Node, (**first).clone()).await;
-            answer.map_err(|error| failed(&error))?.into_result().map_err(|error| failed(&error))?;
+            answer
+                .map_err(|error| failed(&error))?
+                .into_result()
+                .map_err(|error| failed(&error))?;
         }
         Ok(())
     }
@@ -251,18 +281,28 @@ impl MetaNode {
     }
 
     /// Transfers leadership, or asks the leader to.
-    pub(crate) async fn transfer_leadership(&self, to: Option<NodeId>) -> Result<(NodeId, NodeId), MetaError> {
+    pub(crate) async fn transfer_leadership(
+        &self,
+        to: Option<NodeId>,
+    ) -> Result<(NodeId, NodeId), MetaError> {
         match self.leadership.wait_for_leader(propose::LEADERLESS_MAX).await {
-            CurrentLeader::ThisNode => {
-                self.elections.transfer_leadership(to, &self.proposals).await.map(|to| (self.node, to))
+            CurrentLeader::ThisNode => self
+                .elections
+                .transfer_leadership(to, &self.proposals)
+                .await
+                .map(|to| (self.node, to)),
+            CurrentLeader::Unknown => {
+                Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await)
             }
-            CurrentLeader::Unknown => Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await),
             CurrentLeader::Other(leader) if to == Some(leader) => Ok((leader, leader)),
             CurrentLeader::Other(leader) => {
                 let order = v1::HandOverRequest { to: to.map(|to| to.0) };
-                let asked = self.peers.call(leader, propose::PROPOSE_TIMEOUT, order, |mut peer, request| async move {
-                    peer.hand_over(request).await
-                });
+                let asked = self.peers.call(
+                    leader,
+                    propose::PROPOSE_TIMEOUT,
+                    order,
+                    |mut peer, request| async move { peer.hand_over(request).await },
+                );
                 match asked.await {
                     Ok(answer) => Ok((leader, NodeId(answer.to))),
                     Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Conflict => {
@@ -276,7 +316,11 @@ impl MetaNode {
 }
 
 /// Refuses a log and a state that do not fit together.
-pub(crate) fn check_consistency(dir: &Path, log: &RaftLog, state: &StateStore) -> Result<(), OpenError> {
+pub(crate) fn check_consistency(
+    dir: &Path,
+    log: &RaftLog,
+    state: &StateStore,
+) -> Result<(), OpenError> {
     let damaged = |why: &dyn std::fmt::Display| OpenError::damaged(dir, why);
     let applied = state.applied().map_err(|error| damaged(&error))?;
     let purged = log.purged().map_err(|error| damaged(&error))?;

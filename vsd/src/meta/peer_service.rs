@@ -67,14 +67,20 @@ impl PeerAcceptor {
         let (Ok(from), Ok(stream)) = (stream.peer_addr(), stream.into_std()) else { return };
         self.threads.spawn(stop.run_until_cancelled_owned(async move {
             let _slot = slot;
-            let Ok(Ok((stream, transport))) = timeout(STRANGER_TIMEOUT, Box::pin(accept(&node, stream))).await else {
+            let Ok(Ok((stream, transport))) =
+                timeout(STRANGER_TIMEOUT, Box::pin(accept(&node, stream))).await
+            else {
                 return;
             };
             let service = PeerService(node, transport, from.ip());
             // it can only ask to join
             let is_stranger = service.certified().is_err();
             let service = peer_server::PeerServer::new(service)
-                .max_decoding_message_size(if is_stranger { JOIN_BYTES_MAX } else { MESSAGE_BYTES_MAX })
+                .max_decoding_message_size(if is_stranger {
+                    JOIN_BYTES_MAX
+                } else {
+                    MESSAGE_BYTES_MAX
+                })
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             let mut builder = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
             builder
@@ -86,15 +92,21 @@ impl PeerAcceptor {
                 .max_concurrent_streams(if is_stranger { 1 } else { STREAMS_MAX })
                 // among nodes, cancelled calls are no attack
                 .max_pending_accept_reset_streams(Some(STREAMS_MAX as usize));
-            let served = builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
-            if let Ok(Err(error)) = timeout(if is_stranger { STRANGER_TIMEOUT } else { Duration::MAX }, served).await {
+            let served =
+                builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
+            if let Ok(Err(error)) =
+                timeout(if is_stranger { STRANGER_TIMEOUT } else { Duration::MAX }, served).await
+            {
                 tracing::debug!(%error, "a connection of another node ended");
             }
         }));
     }
 }
 
-async fn accept(node: &MetaNode, stream: std::net::TcpStream) -> io::Result<(NodeStream, Transport)> {
+async fn accept(
+    node: &MetaNode,
+    stream: std::net::TcpStream,
+) -> io::Result<(NodeStream, Transport)> {
     let (mut stream, mut preface) = (TcpStream::from_std(stream)?, [0; TLS_PREFACE.len()]);
     stream.read_exact(&mut preface).await?;
     if preface != *TLS_PREFACE {
@@ -116,7 +128,8 @@ fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v
 
 fn decode_message<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Status> {
     codec::decode(bytes).map_err(|error| {
-        let failure = Failure::new(ErrorCode::Invalid, "cannot decode a message of another node").because(error);
+        let failure = Failure::new(ErrorCode::Invalid, "cannot decode a message of another node")
+            .because(error);
         status_from_failure(&failure)
     })
 }
@@ -126,8 +139,9 @@ impl PeerService {
     fn verify_caller<T>(&self, request: Request<T>) -> Result<(T, NodeId), Status> {
         let certified = self.certified()?;
         // a voter takes part in the change of the voters that ends its vote
-        let is_voter =
-            |node: NodeId| self.0.leadership.metrics().membership_config.voter_ids().any(|voter| voter == node.0);
+        let is_voter = |node: NodeId| {
+            self.0.leadership.metrics().membership_config.voter_ids().any(|voter| voter == node.0)
+        };
         if let Some(node) = certified.filter(|node| self.0.is_removed(*node) && !is_voter(*node)) {
             return Err(status(MetaError::Removed {
                 node,
@@ -175,12 +189,17 @@ impl peer_server::Peer for PeerService {
         Ok(encode_reply(&self.0.raft.append_entries(append).await))
     }
 
-    async fn install_snapshot(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
+    async fn install_snapshot(
+        &self,
+        request: Request<v1::Kept>,
+    ) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let SnapshotPiece { vote, meta, offset, data, done } = decode_message(&message.kept)?;
         // an install that finds the disk full stops Raft; it copies the file and unpacks it
         let piece_bytes = data.len() as u64;
-        if !self.0.state.has_room(piece_bytes.saturating_add(offset.saturating_add(piece_bytes).saturating_mul(2))) {
+        if !self.0.state.has_room(
+            piece_bytes.saturating_add(offset.saturating_add(piece_bytes).saturating_mul(2)),
+        ) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::NoSpace,
                 "no room for a snapshot of the metadata",
@@ -194,7 +213,10 @@ impl peer_server::Peer for PeerService {
         Ok(encode_reply(&answer))
     }
 
-    async fn poll(&self, request: Request<v1::PollRequest>) -> Result<Response<v1::PollResponse>, Status> {
+    async fn poll(
+        &self,
+        request: Request<v1::PollRequest>,
+    ) -> Result<Response<v1::PollResponse>, Status> {
         // also for a removed node, which learns here that it is
         let from = self.0.peers.verify_caller(request.metadata(), self.certified()?)?;
         let (poll, caller_removed) = (request.into_inner(), self.0.is_removed(from));
@@ -202,10 +224,18 @@ impl peer_server::Peer for PeerService {
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
         let metrics = self.0.leadership.metrics();
         let state = raft_state_name(metrics.state).to_owned();
-        Ok(Response::new(v1::PollResponse { granted, state, term: metrics.current_term, caller_removed }))
+        Ok(Response::new(v1::PollResponse {
+            granted,
+            state,
+            term: metrics.current_term,
+            caller_removed,
+        }))
     }
 
-    async fn elect(&self, request: Request<v1::ElectRequest>) -> Result<Response<v1::ElectResponse>, Status> {
+    async fn elect(
+        &self,
+        request: Request<v1::ElectRequest>,
+    ) -> Result<Response<v1::ElectResponse>, Status> {
         self.verify_caller(request)?;
         if !self.0.elections.campaign_now().await.map_err(status)? {
             return Err(status(MetaError::NotLeader { leader: None }));
@@ -213,13 +243,24 @@ impl peer_server::Peer for PeerService {
         Ok(Response::new(v1::ElectResponse {}))
     }
 
-    async fn hand_over(&self, request: Request<v1::HandOverRequest>) -> Result<Response<v1::HandOverResponse>, Status> {
+    async fn hand_over(
+        &self,
+        request: Request<v1::HandOverRequest>,
+    ) -> Result<Response<v1::HandOverResponse>, Status> {
         let (order, _) = self.verify_caller(request)?;
-        let to = self.0.elections.transfer_leadership(order.to.map(NodeId), &self.0.proposals).await.map_err(status)?;
+        let to = self
+            .0
+            .elections
+            .transfer_leadership(order.to.map(NodeId), &self.0.proposals)
+            .await
+            .map_err(status)?;
         Ok(Response::new(v1::HandOverResponse { to: to.0 }))
     }
 
-    async fn propose(&self, request: Request<v1::ProposeRequest>) -> Result<Response<v1::ProposeResponse>, Status> {
+    async fn propose(
+        &self,
+        request: Request<v1::ProposeRequest>,
+    ) -> Result<Response<v1::ProposeResponse>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let forwarded: ForwardedCommand = decode_message(&message.kept)?;
         let answer = ProposeReply::from(self.0.proposals.propose_as_leader(&forwarded).await);
@@ -250,17 +291,26 @@ impl peer_server::Peer for PeerService {
         Ok(Response::new(v1::HeartbeatResponse { state: Some(self.0.monitor.heartbeat_answer()) }))
     }
 
-    async fn digest(&self, request: Request<v1::DigestRequest>) -> Result<Response<v1::DigestResponse>, Status> {
+    async fn digest(
+        &self,
+        request: Request<v1::DigestRequest>,
+    ) -> Result<Response<v1::DigestResponse>, Status> {
         let (asked, _) = self.verify_caller(request)?;
         self.0.digest(asked.index).await.map(Response::new).map_err(status)
     }
 
-    async fn snapshot(&self, request: Request<v1::SnapshotRequest>) -> Result<Response<v1::SnapshotResponse>, Status> {
+    async fn snapshot(
+        &self,
+        request: Request<v1::SnapshotRequest>,
+    ) -> Result<Response<v1::SnapshotResponse>, Status> {
         self.verify_caller(request)?;
         self.0.snapshot().await.map(Response::new).map_err(status)
     }
 
-    async fn join(&self, request: Request<v1::JoinRequest>) -> Result<Response<v1::JoinResponse>, Status> {
+    async fn join(
+        &self,
+        request: Request<v1::JoinRequest>,
+    ) -> Result<Response<v1::JoinResponse>, Status> {
         let answer = self.0.admit(request.get_ref().clone(), self.1).await;
         self.0.audit_join(request.get_ref(), self.2, &answer);
         answer.map(Response::new).map_err(|failure| status_from_failure(&failure))

@@ -33,8 +33,14 @@ fn options(dir: &Path) -> MetaOptions {
         roles: Role::REGISTERED.into(),
         version: "0.1.0".to_owned(),
     };
-    let dirs = vec![DirSpec { key: Uuid::from_u128(1), path: "/data".to_owned(), fault: None, fault_cleared: false }];
-    let bootstrap = Command::Bootstrap { cluster: ClusterId::from_random([7; 16]), node: spec, dirs };
+    let dirs = vec![DirSpec {
+        key: Uuid::from_u128(1),
+        path: "/data".to_owned(),
+        fault: None,
+        fault_cleared: false,
+    }];
+    let bootstrap =
+        Command::Bootstrap { cluster: ClusterId::from_random([7; 16]), node: spec, dirs };
     MetaOptions {
         dir: dir.to_owned(),
         cluster: ClusterId::from_random([7; 16]),
@@ -59,7 +65,9 @@ pub(crate) async fn open(dir: &Path) -> Meta {
 async fn reopen(options: MetaOptions) -> Result<Meta, OpenError> {
     loop {
         match Meta::open(options.clone()).await {
-            Err(OpenError::Io { source, .. }) if source.to_string().contains("lock hold by current process") => {
+            Err(OpenError::Io { source, .. })
+                if source.to_string().contains("lock hold by current process") =>
+            {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
             opened => return opened,
@@ -74,7 +82,9 @@ async fn close(meta: Meta) {
     drop(meta);
     let is_open = || {
         let files = std::fs::read_dir("/proc/self/fd").expect("Linux").filter_map(Result::ok);
-        files.filter_map(|file| std::fs::read_link(file.path()).ok()).any(|target| target.starts_with(&dir))
+        files
+            .filter_map(|file| std::fs::read_link(file.path()).ok())
+            .any(|target| target.starts_with(&dir))
     };
     while is_open() {
         tokio::time::sleep(Duration::from_millis(10)).await;
@@ -137,14 +147,24 @@ async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_respons
         let node = meta.local().view().node(meta.node()).expect("readable").expect("registered");
         propose_accepted(
             &meta,
-            Command::NodeUpdate { node: node.id, spec: NodeSpec { version, ..node.spec }, dirs: vec![] },
+            Command::NodeUpdate {
+                node: node.id,
+                spec: NodeSpec { version, ..node.spec },
+                dirs: vec![],
+            },
         )
         .await;
-        let is_upgraded = meta.propose(Command::Upgrade { version: 6 }).await.expect("answered") == Response::Done;
+        let is_upgraded = meta.propose(Command::Upgrade { version: 6 }).await.expect("answered")
+            == Response::Done;
         let before = applied(&meta);
-        let responses = futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n)))).await;
+        let responses =
+            futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n))))
+                .await;
         for (n, response) in (0..).zip(responses) {
-            assert!(matches!(response, Response::Opened { upload, .. } if upload == upload_id(n)), "{n}: {response:?}");
+            assert!(
+                matches!(response, Response::Opened { upload, .. } if upload == upload_id(n)),
+                "{n}: {response:?}"
+            );
         }
         assert_eq!(applied(&meta) - before < 200, is_upgraded);
         close(meta).await;
@@ -152,7 +172,12 @@ async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_respons
 }
 
 fn received(n: u64) -> Command {
-    Command::UploadReceived { upload: upload_id(n), ballot: Ballot(1), sha256: Hash::of(&n.to_le_bytes()), bytes: n }
+    Command::UploadReceived {
+        upload: upload_id(n),
+        ballot: Ballot(1),
+        sha256: Hash::of(&n.to_le_bytes()),
+        bytes: n,
+    }
 }
 
 pub(crate) async fn propose_accepted(meta: &Meta, command: Command) -> Response {

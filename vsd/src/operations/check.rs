@@ -11,7 +11,12 @@ pub(super) struct Check(pub(super) v1::Check);
 impl Check {
     /// `detail` says what was found, good or bad.
     pub(super) fn new(name: &str, detail: impl Into<String>) -> Self {
-        Self(v1::Check { name: name.to_owned(), status: OK.to_owned(), detail: detail.into(), remedy: String::new() })
+        Self(v1::Check {
+            name: name.to_owned(),
+            status: OK.to_owned(),
+            detail: detail.into(),
+            remedy: String::new(),
+        })
     }
 
     /// For what should be looked at. A failure before it stays.
@@ -26,15 +31,20 @@ impl Check {
     }
 
     /// Runs `mend` if something is wrong and it is wanted.
-    pub(super) async fn fix<E: ToString>(self, is_wanted: bool, mend: impl Future<Output = Result<(), E>>) -> Self {
+    pub(super) async fn fix<E: ToString>(
+        self,
+        is_wanted: bool,
+        mend: impl Future<Output = Result<(), E>>,
+    ) -> Self {
         if !is_wanted || self.0.status == OK {
             return self;
         }
         match mend.await {
             Ok(()) => Self::new(&self.0.name, format!("fixed: {}", self.0.detail)),
-            Err(error) => {
-                Self(v1::Check { detail: format!("{}; not fixed: {}", self.0.detail, error.to_string()), ..self.0 })
-            }
+            Err(error) => Self(v1::Check {
+                detail: format!("{}; not fixed: {}", self.0.detail, error.to_string()),
+                ..self.0
+            }),
         }
     }
 
@@ -43,7 +53,11 @@ impl Check {
     }
 
     fn set(self, applies: bool, status: &str, remedy: impl Into<String>) -> Self {
-        if applies { Self(v1::Check { status: status.to_owned(), remedy: remedy.into(), ..self.0 }) } else { self }
+        if applies {
+            Self(v1::Check { status: status.to_owned(), remedy: remedy.into(), ..self.0 })
+        } else {
+            self
+        }
     }
 }
 

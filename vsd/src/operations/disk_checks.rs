@@ -19,7 +19,8 @@ use super::check::{Check, list_or};
 use crate::{config::Config, raft::leadership::TIMING};
 
 const MEMORY_FILE_SYSTEMS: [&str; 2] = ["tmpfs", "ramfs"];
-const NETWORK_FILE_SYSTEMS: [&str; 8] = ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
+const NETWORK_FILE_SYSTEMS: [&str; 8] =
+    ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
 const INODES_MIN: u64 = 1_000;
 const SYNC_SAMPLES: usize = 5;
 /// A vote takes a sync on both sides, and has to fit into the shortest election timeout several times.
@@ -27,8 +28,10 @@ const SYNC_MAX: Duration = Duration::from_millis(TIMING.min_ms / 8);
 
 pub(super) fn run(config: &Config) -> Vec<Check> {
     let root = &config.node.data_dir;
-    let dirs: Vec<_> = std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
-    let kinds: Vec<_> = dirs.iter().map(|dir| (dir, file_system(dir).unwrap_or_default())).collect();
+    let dirs: Vec<_> =
+        std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
+    let kinds: Vec<_> =
+        dirs.iter().map(|dir| (dir, file_system(dir).unwrap_or_default())).collect();
     let on = |wanted: &[&str]| -> Vec<_> {
         kinds
             .iter()
@@ -37,15 +40,21 @@ pub(super) fn run(config: &Config) -> Vec<Check> {
             .collect()
     };
     let (in_memory, remote) = (on(&MEMORY_FILE_SYSTEMS), on(&NETWORK_FILE_SYSTEMS));
-    let few_inodes = dirs
-        .iter()
-        .filter(|dir| statvfs(dir.as_path()).is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN));
-    let few_inodes: Vec<_> = few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
-    let spins = block_device(root)
-        .and_then(|device| Some(fs::read_to_string(device.join("queue/rotational")).ok()?.trim() == "1"));
+    let few_inodes = dirs.iter().filter(|dir| {
+        statvfs(dir.as_path())
+            .is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN)
+    });
+    let few_inodes: Vec<_> =
+        few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
+    let spins = block_device(root).and_then(|device| {
+        Some(fs::read_to_string(device.join("queue/rotational")).ok()?.trim() == "1")
+    });
     let (sync, is_slow) = match time_sync(root) {
         Ok(took) => (
-            Check::new("disk-sync", format!("a sync of the metadata's disk takes {}", human_duration(took))),
+            Check::new(
+                "disk-sync",
+                format!("a sync of the metadata's disk takes {}", human_duration(took)),
+            ),
             took > SYNC_MAX,
         ),
         Err(error) => (
@@ -114,7 +123,11 @@ fn file_system(path: &Path) -> Option<String> {
 fn block_device(path: &Path) -> Option<PathBuf> {
     let id = fs::metadata(path).ok()?.dev();
     let device = fs::canonicalize(format!("/sys/dev/block/{}:{}", major(id), minor(id))).ok()?;
-    if device.join("partition").exists() { device.parent().map(Path::to_owned) } else { Some(device) }
+    if device.join("partition").exists() {
+        device.parent().map(Path::to_owned)
+    } else {
+        Some(device)
+    }
 }
 
 /// The median.
@@ -133,22 +146,35 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
 }
 
 fn smart(dirs: &[&PathBuf]) -> Check {
-    let mut devices: Vec<_> =
-        dirs.iter().filter_map(|dir| Some(Path::new("/dev").join(block_device(dir)?.file_name()?))).collect();
+    let mut devices: Vec<_> = dirs
+        .iter()
+        .filter_map(|dir| Some(Path::new("/dev").join(block_device(dir)?.file_name()?)))
+        .collect();
     devices.sort();
     devices.dedup();
     let has_passed = |device: &PathBuf| {
-        let output = Command::new("timeout").args(["5", "smartctl", "--health", "--json"]).arg(device).output().ok()?;
-        serde_json::from_slice::<serde_json::Value>(&output.stdout).ok()?["smart_status"]["passed"].as_bool()
+        let output = Command::new("timeout")
+            .args(["5", "smartctl", "--health", "--json"])
+            .arg(device)
+            .output()
+            .ok()?;
+        serde_json::from_slice::<serde_json::Value>(&output.stdout).ok()?["smart_status"]["passed"]
+            .as_bool()
     };
-    let known: Vec<_> = devices.iter().filter_map(|device| Some((device, has_passed(device)?))).collect();
+    let known: Vec<_> =
+        devices.iter().filter_map(|device| Some((device, has_passed(device)?))).collect();
     let lines: Vec<_> = known
         .iter()
-        .map(|(device, passed)| format!("{} {}", device.display(), if *passed { "has passed" } else { "is failing" }))
+        .map(|(device, passed)| {
+            format!("{} {}", device.display(), if *passed { "has passed" } else { "is failing" })
+        })
         .collect();
-    Check::new("disk-smart", list_or(&lines, "not checked: vsd cannot read SMART here; let smartd watch the disks"))
-        .fail_if(
-            known.iter().any(|(_, passed)| !passed),
-            "replace the disk, or move its videos away: `vsctl node drain NODE`",
-        )
+    Check::new(
+        "disk-smart",
+        list_or(&lines, "not checked: vsd cannot read SMART here; let smartd watch the disks"),
+    )
+    .fail_if(
+        known.iter().any(|(_, passed)| !passed),
+        "replace the disk, or move its videos away: `vsctl node drain NODE`",
+    )
 }

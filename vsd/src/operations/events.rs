@@ -8,8 +8,15 @@ use vsd_core::meta::{View, table::Event};
 use crate::rpc::internal_error;
 
 /// Fields with a counted id, and the letter that such an id is shown with.
-const ID_LETTERS: [(&str, char); 7] =
-    [("node", 'n'), ("dir", 'd'), ("asset", 'a'), ("from", 'a'), ("to", 'a'), ("job", 'j'), ("epoch", 'e')];
+const ID_LETTERS: [(&str, char); 7] = [
+    ("node", 'n'),
+    ("dir", 'd'),
+    ("asset", 'a'),
+    ("from", 'a'),
+    ("to", 'a'),
+    ("job", 'j'),
+    ("epoch", 'e'),
+];
 /// Stored names that say less than today's.
 const RENAMED: [(&str, &str); 3] = [
     ("dir_mended", "dir_fault_cleared"),
@@ -18,9 +25,15 @@ const RENAMED: [(&str, &str); 3] = [
 ];
 
 /// The first events behind `after`, or else the last ones.
-pub(super) fn list(view: &View<'_>, after: Option<u64>, limit: u32) -> Result<Vec<v1::Line>, Failure> {
+pub(super) fn list(
+    view: &View<'_>,
+    after: Option<u64>,
+    limit: u32,
+) -> Result<Vec<v1::Line>, Failure> {
     let last = view.last_event().map_err(internal_error)?;
-    let events = view.events(after.unwrap_or(last.saturating_sub(limit.into())), limit).map_err(internal_error)?;
+    let events = view
+        .events(after.unwrap_or(last.saturating_sub(limit.into())), limit)
+        .map_err(internal_error)?;
     Ok(events.iter().map(|event| to_line(view, event)).collect())
 }
 
@@ -29,9 +42,17 @@ fn to_line(view: &View<'_>, event: &Event) -> v1::Line {
         Value::Object(variant) => variant.into_iter().next().unwrap_or_default(),
         name => (name.as_str().unwrap_or_default().to_owned(), Value::Null),
     };
-    let kind = RENAMED.iter().find(|(stored, _)| *stored == kind).map_or(kind, |(_, name)| (*name).to_owned());
-    let mut line =
-        v1::Line { seq: event.seq, at_ms: event.wall_ms, message: kind.replace('_', " "), kind, ..Default::default() };
+    let kind = RENAMED
+        .iter()
+        .find(|(stored, _)| *stored == kind)
+        .map_or(kind, |(_, name)| (*name).to_owned());
+    let mut line = v1::Line {
+        seq: event.seq,
+        at_ms: event.wall_ms,
+        message: kind.replace('_', " "),
+        kind,
+        ..Default::default()
+    };
     for (key, value) in fields.as_object().into_iter().flatten() {
         let text = match (value, ID_LETTERS.iter().find(|(name, _)| name == key)) {
             (Value::Number(id), Some((_, letter))) => format!("{letter}{id}"),

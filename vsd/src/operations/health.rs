@@ -36,7 +36,8 @@ impl Health {
         let mut status = services.local_status().await?;
         status.nodes.retain(|node| node.state != "out");
         let cluster = status.cluster.take().unwrap_or_default();
-        let moves = if cluster.leader.is_some() { services.repair_and_rebalance().await } else { None };
+        let moves =
+            if cluster.leader.is_some() { services.repair_and_rebalance().await } else { None };
         let (state, catalog) = services.meta.catalog().await?;
         let view = state.view();
         let now = view.cluster_time().map_err(internal_error)?;
@@ -46,13 +47,19 @@ impl Health {
             window = window.max(age.min(GROWTH_WINDOW));
             grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
         }
-        let is_away = |state: &str| matches!(NodeState::from_name(state), NodeState::Down | NodeState::Draining);
-        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(&node.state));
-        let room_bytes = usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
-        let left_s = room_bytes
-            .and_then(|room| (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into()));
+        let is_away = |state: &str| {
+            matches!(NodeState::from_name(state), NodeState::Down | NodeState::Draining)
+        };
+        let storing =
+            status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(&node.state));
+        let room_bytes =
+            usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
+        let left_s = room_bytes.and_then(|room| {
+            (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into())
+        });
         Ok(Self {
-            disk_left: left_s.map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
+            disk_left: left_s
+                .map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
             backup_ms: view.notes().map_err(internal_error)?.backup_ms,
             version: view.upgrade().map_err(internal_error)?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?,
@@ -79,22 +86,46 @@ impl Health {
             "Members of the cluster.",
             states.map(|(name, state)| (name, self.nodes(state).count() as u64)),
         );
-        to.total("cluster_version", "The command version that all nodes apply.", self.version.into());
+        to.total(
+            "cluster_version",
+            "The command version that all nodes apply.",
+            self.version.into(),
+        );
         to.total("cluster_logical_bytes", "Bytes of all tracks.", self.status.logical_bytes);
-        to.total("cluster_physical_bytes", "The same with copies and parity.", self.status.physical_bytes);
-        to.total("cluster_open_uploads", "Uploads that have not ended.", self.status.open_sessions.into());
+        to.total(
+            "cluster_physical_bytes",
+            "The same with copies and parity.",
+            self.status.physical_bytes,
+        );
+        to.total(
+            "cluster_open_uploads",
+            "Uploads that have not ended.",
+            self.status.open_sessions.into(),
+        );
         let videos = |name| (name, self.status.videos_by_status.get(name).copied().unwrap_or(0));
-        to.by("status", "cluster_videos", "Videos.", vs_client::json::video::status_names().map(videos));
+        to.by(
+            "status",
+            "cluster_videos",
+            "Videos.",
+            vs_client::json::video::status_names().map(videos),
+        );
         let states = [
             ("waiting", JobState::Waiting),
             ("running", JobState::Running),
             ("paused", JobState::Paused),
             ("failed", JobState::Failed),
         ];
-        let jobs = states.map(|(name, state)| (name, self.jobs.iter().filter(|job| job.state == state).count() as u64));
+        let jobs = states.map(|(name, state)| {
+            (name, self.jobs.iter().filter(|job| job.state == state).count() as u64)
+        });
         to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
         let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
-        to.push("cluster_disk_left_seconds", "Until the disks are full, at the recent rate.", Vec::new(), left);
+        to.push(
+            "cluster_disk_left_seconds",
+            "Until the disks are full, at the recent rate.",
+            Vec::new(),
+            left,
+        );
         to.total(
             "cluster_backup_timestamp_seconds",
             "When the last backup was completed; 0 if none was.",
@@ -132,7 +163,8 @@ mod tests {
 
     #[test]
     fn a_large_node_adds_only_the_room_that_the_others_can_match() {
-        let usable = [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
+        let usable =
+            [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
         assert_eq!(
             usable.map(|rooms| usable_room_bytes(rooms.to_vec())),
             [None, Some(7), Some(300), Some(1_200), Some(450)]

@@ -55,10 +55,15 @@ fn sum(services: &Services, of: fn(&Stats) -> u64) -> u64 {
 
 fn storage(config: &Config, services: &Services) -> [Check; 3] {
     let store = &services.store;
-    let mut unusable: Vec<_> =
-        store.unusable_dirs().iter().map(|dir| format!("{}: {}", dir.path.display(), dir.why)).collect();
+    let mut unusable: Vec<_> = store
+        .unusable_dirs()
+        .iter()
+        .map(|dir| format!("{}: {}", dir.path.display(), dir.why))
+        .collect();
     unusable.extend(
-        store.stats().iter().filter_map(|(dir, stats)| Some(format!("{dir}: {}", stats.read_only_reason.as_ref()?))),
+        store.stats().iter().filter_map(|(dir, stats)| {
+            Some(format!("{dir}: {}", stats.read_only_reason.as_ref()?))
+        }),
     );
     unusable.extend(
         store
@@ -68,8 +73,12 @@ fn storage(config: &Config, services: &Services) -> [Check; 3] {
             .map(|dir| format!("{} does not answer", dir.path().display())),
     );
     let (damaged, spool) = (sum(services, |stats| stats.damaged), services.uploader.spool());
-    let old_uploads =
-        spool.uploads().unwrap_or_default().into_iter().filter(|upload| spool.needs_old_key(*upload)).count() as u64;
+    let old_uploads = spool
+        .uploads()
+        .unwrap_or_default()
+        .into_iter()
+        .filter(|upload| spool.needs_old_key(*upload))
+        .count() as u64;
     let old_files = sum(services, |stats| stats.superblocks_to_reencrypt) + old_uploads;
     let is_on = key_file(&config.storage).is_some();
     let is_unknown = is_on && !unusable.is_empty();
@@ -92,7 +101,8 @@ fn storage(config: &Config, services: &Services) -> [Check; 3] {
 }
 
 async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
-    let all: Vec<_> = services.maintenance.workers().iter().map(|worker| worker.scrub_status()).collect();
+    let all: Vec<_> =
+        services.maintenance.workers().iter().map(|worker| worker.scrub_status()).collect();
     let is_paused = all.iter().any(|status| status.state == RunState::Paused);
     let oldest = all
         .iter()
@@ -113,7 +123,8 @@ async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
         };
         services.maintenance.control(request).await.map(drop)
     };
-    let is_overdue = oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
+    let is_overdue =
+        oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
     Check::new("scrub", detail)
         .warn_if(is_paused || is_overdue, format!("vsctl scrub start --node {}", services.node))
         .fix(fix, start)
@@ -121,16 +132,23 @@ async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
 }
 
 fn machine(services: &Services) -> [Check; 3] {
-    let (files, needed) =
-        (getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft), sum(services, |stats| stats.superblocks));
-    let number =
-        |path: &str, nth: usize| fs::read_to_string(path).ok()?.split_whitespace().nth(nth)?.parse::<u64>().ok();
-    let limits = [number("/proc/meminfo", 1).map(|kib| kib << 10), number("/sys/fs/cgroup/memory.max", 0)];
+    let (files, needed) = (
+        getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft),
+        sum(services, |stats| stats.superblocks),
+    );
+    let number = |path: &str, nth: usize| {
+        fs::read_to_string(path).ok()?.split_whitespace().nth(nth)?.parse::<u64>().ok()
+    };
+    let limits =
+        [number("/proc/meminfo", 1).map(|kib| kib << 10), number("/sys/fs/cgroup/memory.max", 0)];
     let memory = limits.into_iter().flatten().min();
     let user = nix::unistd::geteuid();
     [
         Check::new("open-files", format!("the limit is {files}, and superblocks take {needed}"))
-            .warn_if(files < needed + SPARE_FILES_MIN, "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`"),
+            .warn_if(
+                files < needed + SPARE_FILES_MIN,
+                "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`",
+            ),
         Check::new("memory", memory.map_or("not known".to_owned(), human_bytes)).warn_if(
             memory.is_some_and(|bytes| bytes < MEMORY_BYTES_MIN),
             "give it 1 GiB, or lower gateway.cache and upload.concurrency",
@@ -143,8 +161,10 @@ fn machine(services: &Services) -> [Check; 3] {
 }
 
 async fn media(config: &Config) -> [Check; 3] {
-    let (media, is_needed) =
-        (&config.media, config.node.roles.iter().any(|role| !matches!(role.as_str(), "metadata" | "storage")));
+    let (media, is_needed) = (
+        &config.media,
+        config.node.roles.iter().any(|role| !matches!(role.as_str(), "metadata" | "storage")),
+    );
     let missing = |programs: &[&Path]| -> Vec<_> {
         programs
             .iter()
@@ -153,15 +173,23 @@ async fn media(config: &Config) -> [Check; 3] {
             .collect()
     };
     let ask = async |flag| {
-        String::from_utf8_lossy(&output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default()).into_owned()
+        String::from_utf8_lossy(
+            &output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default(),
+        )
+        .into_owned()
     };
-    let (version, encoders, filters) = tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
-    let (programs, wrappers) =
-        (missing(&[&media.ffmpeg, &media.ffprobe]), missing(&["setpriv", "prlimit", "nice"].map(Path::new)));
-    let lacks =
-        |list: &str, name: &str| (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"));
+    let (version, encoders, filters) =
+        tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
+    let (programs, wrappers) = (
+        missing(&[&media.ffmpeg, &media.ffprobe]),
+        missing(&["setpriv", "prlimit", "nice"].map(Path::new)),
+    );
+    let lacks = |list: &str, name: &str| {
+        (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"))
+    };
     let mut codecs: Vec<_> = ENCODERS.iter().filter_map(|name| lacks(&encoders, name)).collect();
-    let (lacks_encoder, full_build) = (!codecs.is_empty(), "install a full build: `apt-get install ffmpeg`");
+    let (lacks_encoder, full_build) =
+        (!codecs.is_empty(), "install a full build: `apt-get install ffmpeg`");
     codecs.extend(lacks(&filters, "zscale").map(|text| text + ", which HDR videos need"));
     let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
     [
@@ -170,14 +198,20 @@ async fn media(config: &Config) -> [Check; 3] {
         Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
             .fail_if(is_needed && lacks_encoder, full_build)
             .warn_if(is_needed && !codecs.is_empty(), full_build),
-        Check::new("ffmpeg-limits", list_or(&wrappers, "its memory, time and files can be limited"))
-            .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
+        Check::new(
+            "ffmpeg-limits",
+            list_or(&wrappers, "its memory, time and files can be limited"),
+        )
+        .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
     ]
 }
 
 async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4] {
     let (tls, root) = (services.meta.tls(), &config.node.data_dir);
-    let ports = [Some(config.node.listen), config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure)];
+    let ports = [
+        Some(config.node.listen),
+        config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure),
+    ];
     let is_exposed = tls.is_open() && ports.iter().flatten().any(|addr| !addr.ip().is_loopback());
     let who = match tls.is_open() {
         true if is_exposed => "anybody on the network can change the library",
@@ -210,10 +244,14 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
     let names: Vec<_> = open.iter().map(|(file, _)| shell_quote_path(file)).collect();
     let close = async {
         audit("close secret files");
-        open.iter().try_for_each(|(file, mode)| fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007)))
+        open.iter().try_for_each(|(file, mode)| {
+            fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007))
+        })
     };
-    let (token, readable) =
-        (root.join(ADMIN_TOKEN_FILE), if open.is_empty() { "no secret".to_owned() } else { names.join(", ") });
+    let (token, readable) = (
+        root.join(ADMIN_TOKEN_FILE),
+        if open.is_empty() { "no secret".to_owned() } else { names.join(", ") },
+    );
     [
         Check::new("exposure", who).fail_if(is_exposed, "vsctl cluster secure"),
         Check::new("certificate", certificate)
@@ -227,7 +265,10 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
             "admin-token",
             if token.exists() { "the first one is still in its file" } else { "none is on disk" },
         )
-        .warn_if(token.exists(), format!("once you have logged in: `rm {}`", shell_quote_path(&token))),
+        .warn_if(
+            token.exists(),
+            format!("once you have logged in: `rm {}`", shell_quote_path(&token)),
+        ),
     ]
 }
 
@@ -251,7 +292,11 @@ async fn election_timing(services: &Services) -> Check {
         .map(|member| time(NodeId(member.id)));
     let slowest = join_all(voters).await.into_iter().flatten().max();
     let detail = slowest.map_or("no other voter answers".to_owned(), |(took, node)| {
-        format!("a round trip to {node} takes {}; elections begin after {} ms", human_duration(took), TIMING.min_ms)
+        format!(
+            "a round trip to {node} takes {}; elections begin after {} ms",
+            human_duration(took),
+            TIMING.min_ms
+        )
     });
     Check::new("election-timing", detail).warn_if(
         slowest.is_some_and(|(took, _)| took > ROUND_TRIP_MAX),

@@ -64,13 +64,21 @@ impl UpgradeTimer {
             if waited_ms.is_multiple_of(SAVE_INTERVAL_MS) {
                 // without it the wait is only longer
                 let _ = tokio::task::block_in_place(|| {
-                    write_atomically(&self.data_dir, FILE, &format!("{COMMAND_VERSION} {waited_ms}"))
+                    write_atomically(
+                        &self.data_dir,
+                        FILE,
+                        &format!("{COMMAND_VERSION} {waited_ms}"),
+                    )
                 });
             }
             if waited_ms >= self.delay_ms && self.meta.leader_term().is_some() {
                 match self.meta.change(CommandOrigin::Node, step, false).await {
-                    Ok(_) => tracing::info!(version = COMMAND_VERSION, "raised the cluster version"),
-                    Err(failure) => tracing::warn!(%failure, "cannot raise the cluster version; will retry"),
+                    Ok(_) => {
+                        tracing::info!(version = COMMAND_VERSION, "raised the cluster version")
+                    }
+                    Err(failure) => {
+                        tracing::warn!(%failure, "cannot raise the cluster version; will retry")
+                    }
                 }
             }
         }
@@ -90,9 +98,9 @@ impl UpgradeTimer {
                 .filter(|node| !node.removed)
                 .map(|node| (node.id.0, node.spec.command_version()))
                 .collect(),
-            raised_at_ms: self
-                .step()
-                .map(|_| wall_ms().saturating_add(self.delay_ms.saturating_sub(self.waited_ms.load(Relaxed)))),
+            raised_at_ms: self.step().map(|_| {
+                wall_ms().saturating_add(self.delay_ms.saturating_sub(self.waited_ms.load(Relaxed)))
+            }),
         })
     }
 

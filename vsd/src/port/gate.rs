@@ -50,7 +50,8 @@ use crate::{
 };
 
 /// They answer plain connections too.
-const PROBES: [&str; 4] = ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
+const PROBES: [&str; 4] =
+    ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
 const UPLOADS: [&str; 3] = ["/vs.v1.Upload/Append", "PATCH /uploads/*", "POST /upload"];
 const NO_ROUTE: &str = "no route";
 const LIMITED_PIECE_BYTES: usize = 32 << 10;
@@ -100,10 +101,24 @@ impl Gate {
             meta,
             routers: OnceLock::new(),
             is_insecure: config.node.insecure,
-            is_web_port_local: config.gateway.http_listen.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_loopback()),
+            is_web_port_local: config
+                .gateway
+                .http_listen
+                .parse()
+                .is_ok_and(|addr: SocketAddr| addr.ip().is_loopback()),
             own_hosts: [config.own_hosts(), config.gateway.hosts.clone()].concat(),
-            proxies: config.gateway.proxies.iter().filter_map(|proxy| parse_network(proxy)).collect(),
-            tokens: Limits::new("token", limits.token_requests_per_s, limits.token_bandwidth, limits.token_uploads),
+            proxies: config
+                .gateway
+                .proxies
+                .iter()
+                .filter_map(|proxy| parse_network(proxy))
+                .collect(),
+            tokens: Limits::new(
+                "token",
+                limits.token_requests_per_s,
+                limits.token_bandwidth,
+                limits.token_uploads,
+            ),
             addresses: Limits::new(
                 "address",
                 limits.address_requests_per_s,
@@ -136,12 +151,17 @@ impl Gate {
         );
     }
 
-    pub(super) async fn answer(self: Arc<Self>, connection: Connection, mut request: Request) -> Response {
+    pub(super) async fn answer(
+        self: Arc<Self>,
+        connection: Connection,
+        mut request: Request,
+    ) -> Response {
         let headers = request.headers();
         // only browsers name an origin, and no web page may call what lacks the checks of the gateway
         let is_grpc = !connection.is_web_port
             && !headers.contains_key(header::ORIGIN)
-            && header_text(headers, header::CONTENT_TYPE).is_some_and(|kind| kind.starts_with("application/grpc"));
+            && header_text(headers, header::CONTENT_TYPE)
+                .is_some_and(|kind| kind.starts_with("application/grpc"));
         if let Some(https) = to_https(connection, &request) {
             return https;
         }
@@ -158,14 +178,17 @@ impl Gate {
         let admitted = pass.admit(connection, &mut context, &mut request, is_grpc).await;
         let (context, pass) = (Arc::new(context), Arc::new(pass));
         let mut entry = PendingEntry { context: &context, pass: &pass, is_written: false };
-        let is_metered = pass.credential.is_some() && admitted.is_ok() && pass.need != Need::Nothing;
+        let is_metered =
+            pass.credential.is_some() && admitted.is_ok() && pass.need != Need::Nothing;
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
         let request = if is_metered { request.map(|body| metered(body, &pass)) } else { request };
-        let mut response = REQUEST.scope(context.clone(), self.route(admitted, request, is_grpc)).await;
+        let mut response =
+            REQUEST.scope(context.clone(), self.route(admitted, request, is_grpc)).await;
 
         let failed = refusal.or_else(|| failure_of(&response));
-        let is_refusal =
-            failed.is_some_and(|code| code.exit_status() == Exit::NotAllowed || code == ErrorCode::Limited);
+        let is_refusal = failed.is_some_and(|code| {
+            code.exit_status() == Exit::NotAllowed || code == ErrorCode::Limited
+        });
         let is_fault = response.status().is_server_error()
             || failed.is_some_and(|code| code == ErrorCode::Internal || code.is_retryable());
         *lock(&self.requests)
@@ -177,8 +200,9 @@ impl Gate {
                 "ok"
             })
             .or_default() += 1;
-        if let Some(written) =
-            entry.write(failed.map_or("ok", ErrorCode::name), is_refusal).filter(|_| failed.is_none())
+        if let Some(written) = entry
+            .write(failed.map_or("ok", ErrorCode::name), is_refusal)
+            .filter(|_| failed.is_none())
         {
             let _ = tokio::time::timeout(AUDIT_WAIT, written).await;
         }
@@ -186,14 +210,22 @@ impl Gate {
             return response;
         }
         // a shared cache would give it to anybody
-        let is_for_ever = header_text(response.headers(), header::CACHE_CONTROL) == Some(CACHE_FOR_EVER);
-        let caching = if is_for_ever { "private, max-age=31536000, immutable" } else { "private, no-cache" };
+        let is_for_ever =
+            header_text(response.headers(), header::CACHE_CONTROL) == Some(CACHE_FOR_EVER);
+        let caching =
+            if is_for_ever { "private, max-age=31536000, immutable" } else { "private, no-cache" };
         response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static(caching));
         response.map(|body| metered(body, &pass))
     }
 
-    async fn route(&self, admitted: Result<(), Failure>, mut request: Request, is_grpc: bool) -> Response {
-        let routers = self.routers.get().expect("connections are served only once there are routers");
+    async fn route(
+        &self,
+        admitted: Result<(), Failure>,
+        mut request: Request,
+        is_grpc: bool,
+    ) -> Response {
+        let routers =
+            self.routers.get().expect("connections are served only once there are routers");
         let router = match (admitted, &routers.refusals) {
             (Ok(()), _) => {
                 if is_grpc {
@@ -215,14 +247,20 @@ impl Gate {
 
 /// For a browser that was given the address without `https://`.
 fn to_https(connection: Connection, request: &Request) -> Option<Response> {
-    let is_lost = connection.needs_tls() && request.method() == Method::GET && wants_page(request.headers());
+    let is_lost =
+        connection.needs_tls() && request.method() == Method::GET && wants_page(request.headers());
     let host = host_of(request).filter(|_| is_lost)?;
-    Some(Redirect::temporary(&format!("https://{host}{}", request.uri().path_and_query()?)).into_response())
+    Some(
+        Redirect::temporary(&format!("https://{host}{}", request.uri().path_and_query()?))
+            .into_response(),
+    )
 }
 
 fn failure_of(response: &Response) -> Option<ErrorCode> {
-    let status =
-        || tonic::Status::from_header_map(response.headers()).filter(|status| status.code() != tonic::Code::Ok);
+    let status = || {
+        tonic::Status::from_header_map(response.headers())
+            .filter(|status| status.code() != tonic::Code::Ok)
+    };
     response.extensions().get().copied().or_else(|| Some(failure_from_status(&status()?).code))
 }
 
@@ -235,31 +273,45 @@ impl Pass {
         is_grpc: bool,
     ) -> Result<(), Failure> {
         let (gate, uri) = (self.gate.clone(), request.uri().clone());
-        let link =
-            uri.path().strip_prefix("/s/").filter(|_| !is_grpc).map(|rest| rest.split_once('/').unwrap_or((rest, "")));
+        let link = uri
+            .path()
+            .strip_prefix("/s/")
+            .filter(|_| !is_grpc)
+            .map(|rest| rest.split_once('/').unwrap_or((rest, "")));
         let path = link.map_or(uri.path().into(), |(_, file)| shared_path("-", file));
         context.link = link.map(|(secret, _)| format!("/s/{secret}"));
-        (self.route, self.need) =
-            find_route((!is_grpc).then(|| request.method().as_str()), &path).unwrap_or((self.route, self.need));
+        (self.route, self.need) = find_route((!is_grpc).then(|| request.method().as_str()), &path)
+            .unwrap_or((self.route, self.need));
         if let Transport::Tls(Some(node)) = connection.transport {
             context.caller = Caller::Node(node);
-            let removed = || Failure::new(ErrorCode::Denied, format!("{node} was removed from the cluster"));
+            let removed =
+                || Failure::new(ErrorCode::Denied, format!("{node} was removed from the cluster"));
             return if gate.meta.inner.is_removed(node) { Err(removed()) } else { Ok(()) };
         }
         let is_probe = PROBES.contains(&self.route);
         if connection.needs_tls() {
-            let failure = Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in")
-                .hint(format!("{LOGIN_HINT}; or name a context that has one: `--context NAME`"));
+            let failure =
+                Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in")
+                    .hint(format!(
+                        "{LOGIN_HINT}; or name a context that has one: `--context NAME`"
+                    ));
             return if is_probe { Ok(()) } else { Err(failure) };
         }
         let credential = match link {
             _ if gate.meta.tls().authority().is_none() => Ok(None),
             Some((secret, _)) => Credential::link(secret).map(Some),
-            None => Credential::in_headers(request.headers(), context.is_encrypted, gate.meta.inner.peers.me().cluster),
+            None => Credential::in_headers(
+                request.headers(),
+                context.is_encrypted,
+                gate.meta.inner.peers.me().cluster,
+            ),
         };
         // a plain connection is closed when tokens become required, and its last calls may be those of a node
-        let is_open =
-            if connection.transport == Transport::Plain { connection.was_open } else { gate.meta.tls().is_open() };
+        let is_open = if connection.transport == Transport::Plain {
+            connection.was_open
+        } else {
+            gate.meta.tls().is_open()
+        };
         if is_open
             && matches!(credential, Ok(None))
             && (!connection.is_web_port || gate.is_web_port_local || gate.is_insecure)
@@ -274,17 +326,17 @@ impl Pass {
         self.credential = credential?;
         if let Some(credential) = self.credential {
             // the log-in page is for those whose session has ended
-            context.caller = credential
-                .authenticate(&gate.meta)
-                .await
-                .or_else(|failure| if self.need == Need::Nothing { Ok(Caller::Nobody) } else { Err(failure) })?;
+            context.caller = credential.authenticate(&gate.meta).await.or_else(|failure| {
+                if self.need == Need::Nothing { Ok(Caller::Nobody) } else { Err(failure) }
+            })?;
             gate.tokens.count_request(credential.hash())?;
         }
         self.authorize(&context.caller, &path).await?;
         if let (Some((_, file)), Some(Grant::Link { video, .. })) =
             (link, context.caller.holder().map(|holder| &holder.token.grant))
         {
-            *request.uri_mut() = with_path(&uri, &shared_path(&video.to_string(), file)).ok_or_else(no_route)?;
+            *request.uri_mut() =
+                with_path(&uri, &shared_path(&video.to_string(), file)).ok_or_else(no_route)?;
         }
         Ok(())
     }
@@ -296,7 +348,11 @@ impl Pass {
             return Err(no_route());
         }
         if let Some(chunk) = path.strip_prefix("/chunk/") {
-            let asset = chunk.split('/').next().and_then(|asset| asset.parse().ok()).ok_or_else(no_route)?;
+            let asset = chunk
+                .split('/')
+                .next()
+                .and_then(|asset| asset.parse().ok())
+                .ok_or_else(no_route)?;
             // this node may not know the video yet
             if !may_read_asset(caller, &gate.meta.local().view(), asset)?
                 && !may_read_asset(caller, &gate.meta.read().await?.view(), asset)?
@@ -305,8 +361,10 @@ impl Pass {
             }
         }
         if let Some(credential) = self.credential.filter(|_| UPLOADS.contains(&self.route)) {
-            self.upload =
-                Some((gate.tokens.count_upload(credential.hash())?, gate.addresses.count_upload(self.address)?));
+            self.upload = Some((
+                gate.tokens.count_upload(credential.hash())?,
+                gate.addresses.count_upload(self.address)?,
+            ));
         }
         Ok(())
     }
@@ -333,13 +391,16 @@ impl Meter for Pass {
     }
 
     fn count(&self, bytes: usize) -> Duration {
-        let of_token = self.credential.map(|credential| self.gate.tokens.count_bytes(credential.hash(), bytes));
+        let of_token = self
+            .credential
+            .map(|credential| self.gate.tokens.count_bytes(credential.hash(), bytes));
         self.gate.addresses.count_bytes(self.address, bytes).max(of_token.unwrap_or_default())
     }
 
     fn recheck(&self) -> Result<(), Failure> {
-        self.credential
-            .map_or(Ok(()), |credential| credential.check(&self.gate.meta.local().view())?.require(self.need))
+        self.credential.map_or(Ok(()), |credential| {
+            credential.check(&self.gate.meta.local().view())?.require(self.need)
+        })
     }
 }
 
@@ -351,13 +412,21 @@ struct PendingEntry<'a> {
 }
 
 impl PendingEntry<'_> {
-    fn write(&mut self, outcome: &str, is_refusal: bool) -> Option<tokio::sync::oneshot::Receiver<()>> {
+    fn write(
+        &mut self,
+        outcome: &str,
+        is_refusal: bool,
+    ) -> Option<tokio::sync::oneshot::Receiver<()>> {
         let (RequestContext { caller, from, subject, .. }, Pass { gate, route, credential, .. }) =
             (self.context, self.pass);
         // the node that passed it on has recorded it
-        let is_forwarded = matches!(caller, Caller::Node(_)) && !route.starts_with("/vs.v1.Access/");
+        let is_forwarded =
+            matches!(caller, Caller::Node(_)) && !route.starts_with("/vs.v1.Access/");
         let is_due = is_refusal || subject.get().is_some() && !is_forwarded;
-        if std::mem::replace(&mut self.is_written, true) || !is_due || gate.meta.tls().authority().is_none() {
+        if std::mem::replace(&mut self.is_written, true)
+            || !is_due
+            || gate.meta.tls().authority().is_none()
+        {
             return None;
         }
         Some(gate.meta.inner.audit.record(AuditFacts {
@@ -383,6 +452,9 @@ impl PendingEntry<'_> {
 impl Drop for PendingEntry<'_> {
     fn drop(&mut self) {
         // a stranger that hangs up on a log-in must not fill the log
-        self.write("unknown", self.context.subject.get().is_some() && matches!(self.context.caller, Caller::Nobody));
+        self.write(
+            "unknown",
+            self.context.subject.get().is_some() && matches!(self.context.caller, Caller::Nobody),
+        );
     }
 }

@@ -56,7 +56,8 @@ impl Connection {
         let mut hops = lists.flat_map(|list| list.as_bytes().rsplit(|byte| *byte == b','));
         let mut from = self.peer;
         while is_proxy(&from)
-            && let Some(hop) = hops.next().and_then(|hop| str::from_utf8(hop).ok()?.trim().parse::<IpAddr>().ok())
+            && let Some(hop) =
+                hops.next().and_then(|hop| str::from_utf8(hop).ok()?.trim().parse::<IpAddr>().ok())
         {
             from = hop.to_canonical();
         }
@@ -75,8 +76,10 @@ pub(super) enum Credential {
 
 impl Credential {
     pub(super) fn link(secret: &str) -> Result<Self, Failure> {
-        let cut_off =
-            || Failure::new(ErrorCode::Unauthenticated, "the link is cut off or mistyped").hint("copy all of it again");
+        let cut_off = || {
+            Failure::new(ErrorCode::Unauthenticated, "the link is cut off or mistyped")
+                .hint("copy all of it again")
+        };
         Ok(Self::Link(Secret::parse(secret).ok_or_else(cut_off)?.hash()))
     }
 
@@ -85,20 +88,31 @@ impl Credential {
         is_encrypted: bool,
         cluster: ClusterId,
     ) -> Result<Option<Self>, Failure> {
-        let authorization = header_text(headers, header::AUTHORIZATION).and_then(|value| value.split_once(' '));
-        if let Some((_, text)) = authorization.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer")) {
+        let authorization =
+            header_text(headers, header::AUTHORIZATION).and_then(|value| value.split_once(' '));
+        if let Some((_, text)) =
+            authorization.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+        {
             let token: Token = text.parse()?;
             if token.cluster != cluster {
-                return Err(
-                    Failure::new(ErrorCode::Unauthenticated, "the token is of another library").hint(LOGIN_HINT)
-                );
+                return Err(Failure::new(
+                    ErrorCode::Unauthenticated,
+                    "the token is of another library",
+                )
+                .hint(LOGIN_HINT));
             }
             return Ok(Some(Self::Bearer(token.secret.hash())));
         }
-        let mut cookies =
-            headers.get_all(header::COOKIE).iter().flat_map(|list| list.as_bytes().split(|byte| *byte == b';'));
+        let mut cookies = headers
+            .get_all(header::COOKIE)
+            .iter()
+            .flat_map(|list| list.as_bytes().split(|byte| *byte == b';'));
         let session = cookies.find_map(|cookie| {
-            str::from_utf8(cookie).ok()?.trim().strip_prefix(cookie_name(is_encrypted))?.strip_prefix('=')
+            str::from_utf8(cookie)
+                .ok()?
+                .trim()
+                .strip_prefix(cookie_name(is_encrypted))?
+                .strip_prefix('=')
         });
         Ok(session.and_then(Secret::parse).map(|secret| Self::Cookie(secret.hash())))
     }
@@ -112,45 +126,61 @@ impl Credential {
     pub(super) async fn authenticate(self, meta: &Meta) -> Result<Caller, Failure> {
         let mut state = meta.local();
         if state.view().token(self.hash()).map_err(internal_error)?.is_none() {
-            state = meta
-                .read()
-                .await
-                .map_err(|_| Failure::new(ErrorCode::NoQuorum, "no quorum to check the token with"))?;
+            state = meta.read().await.map_err(|_| {
+                Failure::new(ErrorCode::NoQuorum, "no quorum to check the token with")
+            })?;
         }
         self.check(&state.view())
     }
 
     pub(super) fn check(self, view: &View<'_>) -> Result<Caller, Failure> {
-        let (noun, hint) =
-            if matches!(self, Self::Link(_)) { ("link", "ask for a new one") } else { ("token", LOGIN_HINT) };
+        let (noun, hint) = if matches!(self, Self::Link(_)) {
+            ("link", "ask for a new one")
+        } else {
+            ("token", LOGIN_HINT)
+        };
         let token = view.token(self.hash()).map_err(internal_error)?.filter(|token| match self {
             Self::Bearer(_) => !matches!(token.grant, Grant::Link { .. }),
             Self::Cookie(_) => token.grant == Grant::Session,
             Self::Link(_) => matches!(token.grant, Grant::Link { .. }),
         });
         let token = check_token(token, noun, wall_ms()).map_err(|failure| failure.hint(hint))?;
-        let account = token.account.map(|id| view.account(id)).transpose().map_err(internal_error)?.flatten();
-        Ok(account.map_or(Caller::Nobody, |account| Caller::Token(Box::new(TokenHolder { token, account }))))
+        let account =
+            token.account.map(|id| view.account(id)).transpose().map_err(internal_error)?.flatten();
+        Ok(account.map_or(Caller::Nobody, |account| {
+            Caller::Token(Box::new(TokenHolder { token, account }))
+        }))
     }
 }
 
 /// A library without accounts is safe on loopback only while nothing passes requests on to it.
 pub(super) fn check_not_proxied(request: &Request, own_hosts: &[String]) -> Result<(), Failure> {
     let host = host_of(request).map(name_of).unwrap_or_default();
-    let is_loopback =
-        host.trim_matches(['[', ']']).parse().is_ok_and(|addr: IpAddr| addr.is_loopback() || addr.is_unspecified());
-    let why = match FORWARDING_HEADERS.into_iter().find(|name| request.headers().contains_key(*name)) {
-        Some(name) => format!("the request has the header {name}"),
-        // nginx, unless it is told otherwise, leaves no other trace
-        None if request.version() == Version::HTTP_10 && request.headers().contains_key(header::CONNECTION) => {
-            "the request looks like one of nginx".to_owned()
-        }
-        None if is_loopback || host.is_empty() || own_hosts.iter().any(|own| own.eq_ignore_ascii_case(&host)) => {
-            return Ok(());
-        }
-        None => format!("the name `{host}` is not this machine's, nor in gateway.hosts"),
-    };
-    Err(Failure::new(ErrorCode::Denied, "a library without accounts does not answer through a proxy")
-        .because(why)
-        .hint("give it accounts: `vsctl cluster secure`"))
+    let is_loopback = host
+        .trim_matches(['[', ']'])
+        .parse()
+        .is_ok_and(|addr: IpAddr| addr.is_loopback() || addr.is_unspecified());
+    let why =
+        match FORWARDING_HEADERS.into_iter().find(|name| request.headers().contains_key(*name)) {
+            Some(name) => format!("the request has the header {name}"),
+            // nginx, unless it is told otherwise, leaves no other trace
+            None if request.version() == Version::HTTP_10
+                && request.headers().contains_key(header::CONNECTION) =>
+            {
+                "the request looks like one of nginx".to_owned()
+            }
+            None if is_loopback
+                || host.is_empty()
+                || own_hosts.iter().any(|own| own.eq_ignore_ascii_case(&host)) =>
+            {
+                return Ok(());
+            }
+            None => format!("the name `{host}` is not this machine's, nor in gateway.hosts"),
+        };
+    Err(Failure::new(
+        ErrorCode::Denied,
+        "a library without accounts does not answer through a proxy",
+    )
+    .because(why)
+    .hint("give it accounts: `vsctl cluster secure`"))
 }

@@ -21,7 +21,12 @@ pub(super) struct Limits<K> {
 }
 
 impl<K: Ord + Copy> Limits<K> {
-    pub(super) fn new(kind: &'static str, requests_per_s: u64, bandwidth: ByteRate, uploads: usize) -> Self {
+    pub(super) fn new(
+        kind: &'static str,
+        requests_per_s: u64,
+        bandwidth: ByteRate,
+        uploads: usize,
+    ) -> Self {
         let rate = |units| Mutex::new(RateLimit::new(units, Duration::from_secs(1)));
         Self {
             kind,

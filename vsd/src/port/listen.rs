@@ -38,7 +38,8 @@ const KEEPALIVE: Duration = Duration::from_secs(10);
 /// How long a client may take to send the head of a request.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 // it also closes idle connections: clients have to drop theirs first, or a request may meet the close
-const _: () = assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
+const _: () =
+    assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
 /// How long calls in flight may take to end once the daemon stops.
 const DRAIN: Duration = Duration::from_secs(5);
 
@@ -102,15 +103,20 @@ async fn serve_connection(
     let Ok(counted) = gate.count_connection(peer) else { return };
     let (tls, _) = (gate.meta.tls(), stream.set_nodelay(true));
     // a client that sends nothing must not keep the slot
-    let Some(Ok(Ok(protocol))) = stop.run_until_cancelled(timeout(HEADER_TIMEOUT, protocol_of(&stream))).await else {
+    let Some(Ok(Ok(protocol))) =
+        stop.run_until_cancelled(timeout(HEADER_TIMEOUT, protocol_of(&stream))).await
+    else {
         return;
     };
     let (stream, transport): (NodeStream, _) = match protocol {
-        Protocol::Peer if !is_web_port => return gate.meta.acceptor().serve(stream, (slot, counted)),
+        Protocol::Peer if !is_web_port => {
+            return gate.meta.acceptor().serve(stream, (slot, counted));
+        }
         _ if gate.routers.get().is_none() => return,
         Protocol::Tls if !is_web_port && tls.authority().is_some() => {
-            let Some(Ok(Ok(accepted))) =
-                stop.run_until_cancelled(timeout(HEADER_TIMEOUT, Box::pin(tls.accept(stream)))).await
+            let Some(Ok(Ok(accepted))) = stop
+                .run_until_cancelled(timeout(HEADER_TIMEOUT, Box::pin(tls.accept(stream))))
+                .await
             else {
                 return;
             };
@@ -120,12 +126,16 @@ async fn serve_connection(
     };
     // the limit is for clients
     let _counted = counted.filter(|_| !matches!(transport, Transport::Tls(Some(_))));
-    let (connection, asked) =
-        (Connection { peer, transport, is_web_port, was_open: tls.is_open() }, CancellationToken::new());
+    let (connection, asked) = (
+        Connection { peer, transport, is_web_port, was_open: tls.is_open() },
+        CancellationToken::new(),
+    );
     let service = service_fn(|request: Request<Incoming>| {
         asked.cancel();
         let gate = gate.clone();
-        async move { Ok::<_, Infallible>(Box::pin(gate.answer(connection, request.map(Body::new))).await) }
+        async move {
+            Ok::<_, Infallible>(Box::pin(gate.answer(connection, request.map(Body::new))).await)
+        }
     });
     let builder = http_builder();
     let mut served = pin!(builder.serve_connection(TokioIo::new(stream), service));
@@ -163,7 +173,9 @@ async fn protocol_of(stream: &TcpStream) -> io::Result<Protocol> {
     let mut first = [0; PREFACE.len()];
     loop {
         let seen = stream.peek(&mut first).await?;
-        if seen == 0 || ![PREFACE, TLS_PREFACE].iter().any(|preface| preface.starts_with(&first[..seen])) {
+        if seen == 0
+            || ![PREFACE, TLS_PREFACE].iter().any(|preface| preface.starts_with(&first[..seen]))
+        {
             return Ok(if first[0] == TLS_HANDSHAKE { Protocol::Tls } else { Protocol::Plain });
         }
         if seen == PREFACE.len() {

@@ -32,14 +32,23 @@ struct Metered<M> {
 }
 
 pub(super) fn metered(body: Body, meter: &Arc<impl Meter>) -> Body {
-    Body::new(Metered { body, meter: meter.clone(), rest: Bytes::new(), wait: None, checked_at: Instant::now() })
+    Body::new(Metered {
+        body,
+        meter: meter.clone(),
+        rest: Bytes::new(),
+        wait: None,
+        checked_at: Instant::now(),
+    })
 }
 
 impl<M: Meter> HttpBody for Metered<M> {
     type Data = Bytes;
     type Error = axum::Error;
 
-    fn poll_frame(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
+    fn poll_frame(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let this = self.get_mut();
         if this.rest.is_empty() {
             match ready!(Pin::new(&mut this.body).poll_frame(cx)?).map(Frame::into_data) {
@@ -69,9 +78,8 @@ impl<M: Meter> HttpBody for Metered<M> {
     }
 
     fn size_hint(&self) -> SizeHint {
-        self.body
-            .size_hint()
-            .exact()
-            .map_or_else(SizeHint::new, |bytes| SizeHint::with_exact(bytes + self.rest.len() as u64))
+        self.body.size_hint().exact().map_or_else(SizeHint::new, |bytes| {
+            SizeHint::with_exact(bytes + self.rest.len() as u64)
+        })
     }
 }

@@ -28,7 +28,8 @@ pub(crate) struct Probes {
     pub(crate) ready: Arc<dyn Fn() -> Result<Vec<String>, Vec<String>> + Send + Sync>,
 
     /// What should page an operator.
-    pub(crate) problems: Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<v1::Check>, Failure>> + Send + Sync>,
+    pub(crate) problems:
+        Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<v1::Check>, Failure>> + Send + Sync>,
     pub(crate) metrics: Arc<dyn Fn() -> BoxFuture<'static, Metrics> + Send + Sync>,
 }
 
@@ -57,17 +58,28 @@ async fn ready(State(probes): State<Probes>) -> Response<Body> {
 
 fn lines(notes: &[String]) -> String {
     // they name paths
-    notes.iter().filter(|_| this_request().caller.has(Scope::Metrics)).map(|note| format!("{note}\n")).collect()
+    notes
+        .iter()
+        .filter(|_| this_request().caller.has(Scope::Metrics))
+        .map(|note| format!("{note}\n"))
+        .collect()
 }
 
 async fn metrics(State(probes): State<Probes>) -> Response<Body> {
-    ([(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], (probes.metrics)().await.encode())
+    (
+        [(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")],
+        (probes.metrics)().await.encode(),
+    )
         .into_response()
 }
 
-async fn health(State(probes): State<Probes>, headers: HeaderMap) -> Result<Response<Body>, Problem> {
+async fn health(
+    State(probes): State<Probes>,
+    headers: HeaderMap,
+) -> Result<Response<Body>, Problem> {
     if headers.contains_key(ORIGIN) || headers.get(HOST).is_some_and(HeaderValue::is_empty) {
-        let failure = Failure::new(ErrorCode::Denied, "this route is for monitoring, not for web sites");
+        let failure =
+            Failure::new(ErrorCode::Denied, "this route is for monitoring, not for web sites");
         return Err(failure.hint("vsctl doctor").into());
     }
     let problems = (probes.problems)().await?;
@@ -76,5 +88,6 @@ async fn health(State(probes): State<Probes>, headers: HeaderMap) -> Result<Resp
         .iter()
         .map(|check| json!({ "check": check.name, "detail": check.detail, "remedy": check.remedy }))
         .collect();
-    Ok((status, [(CONTENT_TYPE, "application/json")], format!("{}\n", json!({ "problems": rows }))).into_response())
+    Ok((status, [(CONTENT_TYPE, "application/json")], format!("{}\n", json!({ "problems": rows })))
+        .into_response())
 }

@@ -41,16 +41,26 @@ impl Proposal {
 }
 
 /// Runs until the last sender is dropped. The permits bound the queue.
-pub(super) async fn write_batches(raft: Raft, state: StateStore, mut queue: mpsc::UnboundedReceiver<Proposal>) {
+pub(super) async fn write_batches(
+    raft: Raft,
+    state: StateStore,
+    mut queue: mpsc::UnboundedReceiver<Proposal>,
+) {
     let (mut waiting, mut has_batches) = (Vec::new(), false);
     while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
-        has_batches = has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
+        has_batches =
+            has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
         let (mut proposals, mut last_commit) = (waiting.drain(..).peekable(), None);
         while let Some(first) = proposals.next() {
-            let mut room =
-                if has_batches && !first.needs_own_entry() { BATCH_BYTES_MAX.saturating_sub(first.bytes) } else { 0 };
+            let mut room = if has_batches && !first.needs_own_entry() {
+                BATCH_BYTES_MAX.saturating_sub(first.bytes)
+            } else {
+                0
+            };
             let mut batch = vec![first];
-            while let Some(next) = proposals.next_if(|next| next.bytes <= room && !next.needs_own_entry()) {
+            while let Some(next) =
+                proposals.next_if(|next| next.bytes <= room && !next.needs_own_entry())
+            {
                 room -= next.bytes;
                 batch.push(next);
             }

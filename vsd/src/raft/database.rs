@@ -132,7 +132,11 @@ pub(crate) fn check_log_matches_state(
     let shown = |id: Option<LogId>| id.map_or("nothing".to_owned(), |id| id.to_string());
     let lost = |why| Err(OpenError::Lost { path: dir.to_owned(), why });
     if applied < purged {
-        return lost(format!("the state ends at {}, the log begins after {}", shown(applied), shown(purged)));
+        return lost(format!(
+            "the state ends at {}, the log begins after {}",
+            shown(applied),
+            shown(purged)
+        ));
     }
     // after an interrupted install Raft purges a log that ends below the state
     let just_installed = applied == installed && applied.is_some();
@@ -160,7 +164,8 @@ mod tests {
 
             let tables = database.live_files().expect("it lists its tables");
             let [table] = &tables[..] else { panic!("one flush writes one table: {tables:?}") };
-            let bytes = fs::read(folder.path().join(table.name.trim_start_matches('/'))).expect("it exists");
+            let bytes = fs::read(folder.path().join(table.name.trim_start_matches('/')))
+                .expect("it exists");
             assert!(bytes.len() > value.len(), "{} bytes became {}", value.len(), bytes.len());
         }
     }

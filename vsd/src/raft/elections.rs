@@ -57,7 +57,10 @@ impl Elections {
             beats.tick().await;
             self.leadership.refresh();
             let leads = self.leadership.metrics().state == ServerState::Leader;
-            if leads && !self.leadership.is_resigning() && self.raft.trigger().heartbeat().await.is_err() {
+            if leads
+                && !self.leadership.is_resigning()
+                && self.raft.trigger().heartbeat().await.is_err()
+            {
                 return;
             }
         }
@@ -70,7 +73,10 @@ impl Elections {
             } else {
                 self.leadership.wait_for_election_timeout().await;
             }
-            if self.can_campaign() && self.wins_pre_vote().await && self.raft.trigger().elect().await.is_err() {
+            if self.can_campaign()
+                && self.wins_pre_vote().await
+                && self.raft.trigger().elect().await.is_err()
+            {
                 return;
             }
             self.leadership.reset_election_timer();
@@ -107,7 +113,11 @@ impl Elections {
 
     fn can_campaign(&self) -> bool {
         let metrics = self.leadership.metrics();
-        let votes = metrics.membership_config.membership().voter_ids().any(|voter| voter == self.leadership.node().0);
+        let votes = metrics
+            .membership_config
+            .membership()
+            .voter_ids()
+            .any(|voter| voter == self.leadership.node().0);
         votes && metrics.state != ServerState::Leader && !self.leadership.is_resigning()
     }
 
@@ -116,13 +126,19 @@ impl Elections {
         let Ok((last, last_index)) = self.last() else { return false };
         let configs = self.voters();
         let everybody: BTreeSet<_> = configs.iter().flatten().copied().collect();
-        let polls = everybody.into_iter().filter(|voter| *voter != self.leadership.node().0).map(async |voter| {
-            let poll = v1::PollRequest { last_term: last.term, last_leader: last.node.0, last_index };
-            let asked = self
-                .peers
-                .call(NodeId(voter), PRE_VOTE_TIMEOUT, poll, |mut to, request| async move { to.poll(request).await });
-            asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
-        });
+        let polls = everybody.into_iter().filter(|voter| *voter != self.leadership.node().0).map(
+            async |voter| {
+                let poll =
+                    v1::PollRequest { last_term: last.term, last_leader: last.node.0, last_index };
+                let asked = self.peers.call(
+                    NodeId(voter),
+                    PRE_VOTE_TIMEOUT,
+                    poll,
+                    |mut to, request| async move { to.poll(request).await },
+                );
+                asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
+            },
+        );
         let mut granted: BTreeSet<_> = join_all(polls).await.into_iter().flatten().collect();
         granted.insert(self.leadership.node().0);
         configs.iter().all(|voters| voters.intersection(&granted).count() > voters.len() / 2)
@@ -172,7 +188,9 @@ impl Elections {
     ) -> Result<NodeId, MetaError> {
         match self.leadership.current_leader() {
             CurrentLeader::ThisNode => {}
-            CurrentLeader::Other(leader) => return Err(MetaError::NotLeader { leader: Some(leader) }),
+            CurrentLeader::Other(leader) => {
+                return Err(MetaError::NotLeader { leader: Some(leader) });
+            }
             CurrentLeader::Unknown => return Err(MetaError::NotLeader { leader: None }),
         }
         let target = self.transfer_target(to).ok_or(MetaError::NoTransferTarget { wanted: to })?;
@@ -191,7 +209,12 @@ impl Elections {
     }
 
     async fn transfer_to(&self, target: NodeId) -> Result<(), MetaError> {
-        let matched = || self.leadership.metrics().replication.and_then(|all| all.get(&target.0).copied().flatten());
+        let matched = || {
+            self.leadership
+                .metrics()
+                .replication
+                .and_then(|all| all.get(&target.0).copied().flatten())
+        };
         // a change of voters has a second entry, without which the target would lose
         let began = tokio::time::Instant::now();
         while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
@@ -205,8 +228,9 @@ impl Elections {
         let peers = self.peers.clone();
         let asked = tokio::spawn(async move {
             let elect = v1::ElectRequest {};
-            let asked =
-                peers.call(target, TRANSFER_TIMEOUT, elect, |mut to, request| async move { to.elect(request).await });
+            let asked = peers.call(target, TRANSFER_TIMEOUT, elect, |mut to, request| async move {
+                to.elect(request).await
+            });
             asked.await
         });
         while self.leadership.metrics().current_leader != Some(target.0) {
@@ -225,7 +249,9 @@ impl Elections {
         let voters = metrics.membership_config.membership().voter_ids().map(NodeId);
         voters
             .filter(|voter| *voter != self.leadership.node() && to.is_none_or(|to| to == *voter))
-            .filter(|voter| self.leadership.since_answer(*voter) < super::leadership::CONTACT_TIMEOUT)
+            .filter(|voter| {
+                self.leadership.since_answer(*voter) < super::leadership::CONTACT_TIMEOUT
+            })
             .max_by_key(|voter| matched.get(&voter.0).copied().flatten().map(|id| id.index))
     }
 }

@@ -32,11 +32,16 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_busy_node_waits_and_only_while_callers_come() {
-        for (answered, coming, steps) in [(7, 1, 0), (64, 64, 1), (64, 32, 2), (64, 0, 2), (64, 1, STEPS_MAX as usize)]
+        for (answered, coming, steps) in
+            [(7, 1, 0), (64, 64, 1), (64, 32, 2), (64, 0, 2), (64, 1, STEPS_MAX as usize)]
         {
             let looks = Cell::new(0);
             gather(answered, || coming * looks.replace(looks.get() + 1)).await;
-            assert_eq!(looks.get().saturating_sub(1), steps, "{answered} answered, {coming} a step");
+            assert_eq!(
+                looks.get().saturating_sub(1),
+                steps,
+                "{answered} answered, {coming} a step"
+            );
         }
     }
 }

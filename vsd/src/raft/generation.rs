@@ -116,12 +116,19 @@ fn wall_ms(entry: &LogEntry) -> Option<u64> {
 }
 
 /// The chain after an entry: equal on two replicas only if everything that any entry changed was equal.
-fn extend_chain(chain: [u8; 32], index: u64, writes: &BTreeMap<Vec<u8>, Option<Vec<u8>>>) -> [u8; 32] {
+fn extend_chain(
+    chain: [u8; 32],
+    index: u64,
+    writes: &BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+) -> [u8; 32] {
     let mut hasher = Hasher::default();
     hasher.update(&chain);
     hasher.update(&index.to_le_bytes());
     for (key, value) in writes {
-        hasher.update(&codec::encode(&(serde_bytes::Bytes::new(key), value.as_deref().map(serde_bytes::Bytes::new))));
+        hasher.update(&codec::encode(&(
+            serde_bytes::Bytes::new(key),
+            value.as_deref().map(serde_bytes::Bytes::new),
+        )));
     }
     hasher.finish().0
 }
@@ -155,7 +162,11 @@ impl Generation {
     /// Opens the database in this folder, or creates it.
     pub(crate) fn open(path: PathBuf) -> Result<Self, OpenError> {
         let db = database::open(&path, &database::state_options())?;
-        Ok(Self { db, folder: GenerationDir { path, retired: false.into() }, changed: Mutex::default() })
+        Ok(Self {
+            db,
+            folder: GenerationDir { path, retired: false.into() },
+            changed: Mutex::default(),
+        })
     }
 
     /// Copies it, as it is now, to a folder on the same file system, and replaces an earlier copy.
@@ -178,7 +189,10 @@ impl Generation {
                     let answer = apply(&mut over, entry.log_id.index, command)?;
                     let writes = over.into_writes();
                     // builds of different command versions may have worded the same change differently
-                    if matches!((&command.command, &answer), (Command::Upgrade { .. }, Response::Done)) {
+                    if matches!(
+                        (&command.command, &answer),
+                        (Command::Upgrade { .. }, Response::Done)
+                    ) {
                         chain = [0; 32];
                     }
                     chain = extend_chain(chain, entry.log_id.index, &writes);
@@ -332,7 +346,8 @@ pub(super) fn remove_others(root: &Path, generation: u64) -> io::Result<()> {
     for entry in fs::read_dir(root)? {
         let path = entry?.path();
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        let is_generation = name.strip_prefix('g').is_some_and(|number| number.parse::<u64>().is_ok());
+        let is_generation =
+            name.strip_prefix('g').is_some_and(|number| number.parse::<u64>().is_ok());
         if (is_generation && path != current) || name == CHECKPOINT {
             fs::remove_dir_all(&path)?;
         }
@@ -365,7 +380,11 @@ impl KvStore for DbTables<'_> {
     }
 
     fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
-        scan(|options| self.0.iterator_opt(IteratorMode::From(from, Direction::Forward), options), to, limit)
+        scan(
+            |options| self.0.iterator_opt(IteratorMode::From(from, Direction::Forward), options),
+            to,
+            limit,
+        )
     }
 }
 
@@ -399,11 +418,19 @@ impl KvStore for SnapshotTables<'_> {
     }
 
     fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
-        scan(|options| self.0.iterator_opt(IteratorMode::From(from, Direction::Forward), options), to, limit)
+        scan(
+            |options| self.0.iterator_opt(IteratorMode::From(from, Direction::Forward), options),
+            to,
+            limit,
+        )
     }
 }
 
-fn scan<I>(iterator: impl FnOnce(ReadOptions) -> I, to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError>
+fn scan<I>(
+    iterator: impl FnOnce(ReadOptions) -> I,
+    to: &[u8],
+    limit: usize,
+) -> Result<Vec<KvPair>, TableError>
 where
     I: Iterator<Item = Result<(Box<[u8]>, Box<[u8]>), rocksdb::Error>>,
 {

@@ -126,9 +126,11 @@ impl Leadership {
         let metrics = self.0.metrics.borrow();
         match metrics.current_leader.map(NodeId) {
             Some(leader) if leader == self.0.node && metrics.state == ServerState::Leader => {
-                let voters: Vec<_> = metrics.membership_config.membership().get_joint_config().clone();
+                let voters: Vec<_> =
+                    metrics.membership_config.membership().get_joint_config().clone();
                 drop(metrics);
-                let leads = !self.is_resigning() && self.0.peers.since_quorum(&voters) <= CONTACT_TIMEOUT;
+                let leads =
+                    !self.is_resigning() && self.0.peers.since_quorum(&voters) <= CONTACT_TIMEOUT;
                 if leads { CurrentLeader::ThisNode } else { CurrentLeader::Unknown }
             }
             Some(leader) if leader != self.0.node => {
@@ -161,7 +163,8 @@ impl Leadership {
 
     /// The leader; waits for one until the cluster has been without a leader for `timeout`.
     pub(crate) async fn wait_for_leader(&self, timeout: Duration) -> CurrentLeader {
-        let leaderless = self.heard().leaderless_since.map_or(Duration::ZERO, |since| since.elapsed());
+        let leaderless =
+            self.heard().leaderless_since.map_or(Duration::ZERO, |since| since.elapsed());
         let until = tokio::time::Instant::now() + timeout.saturating_sub(leaderless);
         loop {
             match self.current_leader() {
@@ -182,7 +185,12 @@ impl Leadership {
 
     /// The leader was heard. A quorum had answered it `quorum_ms` ago, and it had committed up to `committed`, if it knew;
     /// this node had applied up to `applied`.
-    pub(crate) fn record_leader_contact(&self, quorum_ms: u64, committed: Option<LogId>, applied: u64) {
+    pub(crate) fn record_leader_contact(
+        &self,
+        quorum_ms: u64,
+        committed: Option<LogId>,
+        applied: u64,
+    ) {
         let now = Instant::now();
         let mut heard = self.heard();
         heard.election.record_leader_contact(self.now_ms(), rand::random());
@@ -207,12 +215,14 @@ impl Leadership {
     pub(crate) fn refresh(&self) {
         let metrics = self.metrics();
         let leads = metrics.state == ServerState::Leader;
-        let settled = metrics.last_applied.is_some_and(|id| id.leader_id == *metrics.vote.leader_id());
+        let settled =
+            metrics.last_applied.is_some_and(|id| id.leader_id == *metrics.vote.leader_id());
         let voters = metrics.membership_config.membership().get_joint_config().clone();
         self.0.peers.set_leading(if leads { voters } else { Vec::new() }, settled);
         let nobody = self.current_leader() == CurrentLeader::Unknown;
         let mut heard = self.heard();
-        heard.leaderless_since = if nobody { heard.leaderless_since.or(Some(Instant::now())) } else { None };
+        heard.leaderless_since =
+            if nobody { heard.leaderless_since.or(Some(Instant::now())) } else { None };
     }
 
     /// A vote was given to a candidate.
@@ -242,7 +252,11 @@ impl Leadership {
     }
 
     /// Whether this node would vote for a candidate whose log ends with `theirs` (term, index).
-    pub(crate) fn grants_pre_vote(&self, mine: (LeaderTerm, u64), theirs: (LeaderTerm, u64)) -> bool {
+    pub(crate) fn grants_pre_vote(
+        &self,
+        mine: (LeaderTerm, u64),
+        theirs: (LeaderTerm, u64),
+    ) -> bool {
         self.current_leader() != CurrentLeader::ThisNode
             && self.heard().election.would_grant_vote(self.now_ms(), mine, theirs)
     }
@@ -262,7 +276,11 @@ impl Leadership {
         let Some(leader) = leader else { return };
         let mut elected = self.0.elected.lock().unwrap_or_else(PoisonError::into_inner);
         if elected.of != Some((leader, term)) {
-            *elected = ElectionStats { count: elected.count + 1, last: Some(Instant::now()), of: Some((leader, term)) };
+            *elected = ElectionStats {
+                count: elected.count + 1,
+                last: Some(Instant::now()),
+                of: Some((leader, term)),
+            };
         }
     }
 
@@ -282,7 +300,8 @@ impl Leadership {
         if metrics.state == ServerState::Leader {
             drop(metrics);
             let (quorum_ms, settled) = self.0.peers.leader_status();
-            return Some(Duration::from_millis(quorum_ms)).filter(|age| settled && *age < self.0.began.elapsed());
+            return Some(Duration::from_millis(quorum_ms))
+                .filter(|age| settled && *age < self.0.began.elapsed());
         }
         drop(metrics);
         let heard = self.heard();

@@ -110,7 +110,9 @@ impl RaftLog {
                 why: format!("the log is that of {owner}, and this node is {node}"),
             }),
             // durable with the next vote or entry
-            None => db.put(OWNER, codec::encode(&node)).map_err(|error| OpenError::damaged(path, error)),
+            None => {
+                db.put(OWNER, codec::encode(&node)).map_err(|error| OpenError::damaged(path, error))
+            }
         }
     }
 
@@ -133,14 +135,22 @@ impl RaftLog {
     }
 
     /// The entries of a range, as many as fit into `bytes_max` but at least one.
-    fn entries(&self, range: impl RangeBounds<u64>, bytes_max: usize) -> Result<Vec<LogEntry>, LogError> {
+    fn entries(
+        &self,
+        range: impl RangeBounds<u64>,
+        bytes_max: usize,
+    ) -> Result<Vec<LogEntry>, LogError> {
         let from = match range.start_bound() {
             Bound::Included(&from) => from,
             Bound::Excluded(&before) => before.saturating_add(1),
             Bound::Unbounded => 0,
         };
         let (mut entries, mut total) = (Vec::new(), 0);
-        for item in self.0.db.iterator_opt(IteratorMode::From(&key(from), Direction::Forward), entries_only()) {
+        for item in self
+            .0
+            .db
+            .iterator_opt(IteratorMode::From(&key(from), Direction::Forward), entries_only())
+        {
             let (key, bytes) = item?;
             let entry = decode_entry(&key, &bytes)?;
             total += bytes.len();
@@ -191,7 +201,10 @@ impl OfflineLog {
     }
 
     /// The entries after this one, in order.
-    pub(crate) fn after(&self, id: Option<LogId>) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
+    pub(crate) fn after(
+        &self,
+        id: Option<LogId>,
+    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
         self.iterate(id.map_or(0, |id| id.index.saturating_add(1)), Direction::Forward)
     }
 
@@ -200,7 +213,11 @@ impl OfflineLog {
         self.iterate(u64::MAX, Direction::Reverse)
     }
 
-    fn iterate(&self, from: u64, direction: Direction) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
+    fn iterate(
+        &self,
+        from: u64,
+        direction: Direction,
+    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
         let items = self.db.iterator_opt(IteratorMode::From(&key(from), direction), entries_only());
         items.map(|item| {
             let (key, bytes) = item?;
@@ -222,11 +239,12 @@ fn verify_entries(db: &DB) -> Result<u64, String> {
     let purged: Option<LogId> = get(db, PURGED).map_err(|error| error.to_string())?;
     let first = purged.map_or(0, |id| id.index + 1);
     let mut count = 0;
-    for (expected, item) in
-        (first..).zip(db.iterator_opt(IteratorMode::From(&key(0), Direction::Forward), entries_only()))
+    for (expected, item) in (first..)
+        .zip(db.iterator_opt(IteratorMode::From(&key(0), Direction::Forward), entries_only()))
     {
         let (_, bytes) = item.map_err(|error| error.to_string())?;
-        let entry: LogEntry = codec::decode(&bytes).map_err(|why| format!("entry {expected}: {why}"))?;
+        let entry: LogEntry =
+            codec::decode(&bytes).map_err(|why| format!("entry {expected}: {why}"))?;
         if entry.log_id.index != expected {
             return Err(format!("entry {expected} is missing, {} follows", entry.log_id.index));
         }
@@ -237,7 +255,9 @@ fn verify_entries(db: &DB) -> Result<u64, String> {
 
 /// The last entry, or when there is none the last one purged.
 fn last(db: &DB) -> Result<Option<LogId>, LogError> {
-    let last = db.iterator_opt(IteratorMode::From(AFTER_ENTRIES, Direction::Reverse), entries_only()).next();
+    let last = db
+        .iterator_opt(IteratorMode::From(AFTER_ENTRIES, Direction::Reverse), entries_only())
+        .next();
     match last.transpose()? {
         Some((key, bytes)) => Ok(Some(decode_entry(&key, &bytes)?.log_id)),
         None => get(db, PURGED),
@@ -277,8 +297,9 @@ impl Syncer {
         let (waiting, waiters) = mpsc::channel();
         let poisoned = Arc::new(AtomicBool::new(false));
         let poison = poisoned.clone();
-        let thread =
-            std::thread::Builder::new().name("raft-sync".to_owned()).spawn(move || serve(&db, &waiters, &poison))?;
+        let thread = std::thread::Builder::new()
+            .name("raft-sync".to_owned())
+            .spawn(move || serve(&db, &waiters, &poison))?;
         Ok(Self { waiting: Some(waiting), poisoned, thread: Some(thread) })
     }
 
@@ -324,7 +345,9 @@ fn serve(db: &DB, waiters: &mpsc::Receiver<Waiter>, poisoned: &AtomicBool) {
             tracing::error!(%why, "cannot sync the metadata log: this node takes no more commands");
         }
         for waiter in sharing {
-            waiter.complete(failure.as_ref().map_or(Ok(()), |why| Err(io::Error::other(why.clone()))));
+            waiter.complete(
+                failure.as_ref().map_or(Ok(()), |why| Err(io::Error::other(why.clone()))),
+            );
         }
     }
 }
@@ -363,7 +386,11 @@ impl RaftLogReader<TypeConfig> for RaftLog {
         self.entries(range, usize::MAX).map_err(unreadable)
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<LogEntry>, StorageError> {
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> Result<Vec<LogEntry>, StorageError> {
         self.entries(start..end, REPLICATION_BYTES_MAX).map_err(unreadable)
     }
 }
@@ -389,10 +416,15 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, StorageError> {
-        get(&self.0.db, VOTE).map_err(|error| storage_error(ErrorSubject::Vote, ErrorVerb::Read, error))
+        get(&self.0.db, VOTE)
+            .map_err(|error| storage_error(ErrorSubject::Vote, ErrorVerb::Read, error))
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<TypeConfig>) -> Result<(), StorageError>
+    async fn append<I>(
+        &mut self,
+        entries: I,
+        callback: LogFlushed<TypeConfig>,
+    ) -> Result<(), StorageError>
     where
         I: IntoIterator<Item = LogEntry> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -400,14 +432,17 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         let mut batch = WriteBatch::default();
         for entry in entries {
             let bytes = codec::encode(&entry);
-            let (CommittedLeaderId { term, node_id: leader }, index) = (entry.log_id.leader_id, entry.log_id.index);
+            let (CommittedLeaderId { term, node_id: leader }, index) =
+                (entry.log_id.leader_id, entry.log_id.index);
             tracing::trace!(target: "vsd::raft_trace", term, leader, index, crc = crc32c::crc32c(&bytes), "append");
             if let openraft::EntryPayload::Normal(normal) = &entry.payload {
                 steps::record_entry("append", index, &normal.command);
             }
             batch.put(key(index), bytes);
         }
-        self.0.written.fetch_add(u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX), Ordering::Relaxed);
+        self.0
+            .written
+            .fetch_add(u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX), Ordering::Relaxed);
         self.write(batch).map_err(unwritable)?;
         self.0.syncer.enqueue(Waiter::Raft(callback));
         Ok(())
@@ -424,7 +459,10 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
     /// crash between the two would leave a node with neither.
     async fn purge(&mut self, log_id: LogId) -> Result<(), StorageError> {
         let state = self.0.state.clone();
-        state.wait_until_installed(log_id.index).await.map_err(|error| unwritable(LogError::Install(error)))?;
+        state
+            .wait_until_installed(log_id.index)
+            .await
+            .map_err(|error| unwritable(LogError::Install(error)))?;
         let flushed = tokio::task::spawn_blocking(move || state.flush_up_to(log_id.index)).await;
         flushed
             .map_err(|error| storage_error(ErrorSubject::StateMachine, ErrorVerb::Write, error))?

@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use openraft::{
     BasicNode, RaftNetwork, RaftNetworkFactory,
-    error::{InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Timeout, Unreachable},
+    error::{
+        InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Timeout, Unreachable,
+    },
     network::{Backoff, RPCOption},
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
-        VoteResponse,
+        AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest,
+        InstallSnapshotResponse, VoteRequest, VoteResponse,
     },
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -103,9 +105,12 @@ impl RaftNetwork<TypeConfig> for Network {
         };
         steps::record("send", step);
         let message = v1::Kept { quorum_ms, settled, ..encode_message(&request) };
-        let asked = self
-            .peers
-            .call(self.target, option.hard_ttl(), message, |mut to, request| async move { to.append(request).await });
+        let asked = self.peers.call(
+            self.target,
+            option.hard_ttl(),
+            message,
+            |mut to, request| async move { to.append(request).await },
+        );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer = self.decode_reply(&answer)?;
         if matches!(answer, AppendEntriesResponse::Success) {
@@ -121,14 +126,21 @@ impl RaftNetwork<TypeConfig> for Network {
         &mut self,
         request: InstallSnapshotRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<InstallSnapshotResponse<RaftId>, RpcFailure<RaftError<RaftId, InstallSnapshotError>>> {
+    ) -> Result<InstallSnapshotResponse<RaftId>, RpcFailure<RaftError<RaftId, InstallSnapshotError>>>
+    {
         let InstallSnapshotRequest { vote, meta, offset, data, done } = request;
         let (quorum_ms, settled) = self.peers.leader_status();
-        let piece =
-            v1::Kept { quorum_ms, settled, ..encode_message(&SnapshotPiece { vote, meta, offset, data, done }) };
-        let asked = self.peers.call_bulk(self.target, option.hard_ttl(), piece, |mut to, request| async move {
-            to.install_snapshot(request).await
-        });
+        let piece = v1::Kept {
+            quorum_ms,
+            settled,
+            ..encode_message(&SnapshotPiece { vote, meta, offset, data, done })
+        };
+        let asked = self.peers.call_bulk(
+            self.target,
+            option.hard_ttl(),
+            piece,
+            |mut to, request| async move { to.install_snapshot(request).await },
+        );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         self.peers.record_answer(self.target);
         self.decode_reply(&answer)
@@ -139,10 +151,12 @@ impl RaftNetwork<TypeConfig> for Network {
         request: VoteRequest<RaftId>,
         option: RPCOption,
     ) -> Result<VoteResponse<RaftId>, RpcFailure> {
-        let asked =
-            self.peers.call(self.target, option.hard_ttl(), encode_message(&request), |mut to, request| async move {
-                to.vote(request).await
-            });
+        let asked = self.peers.call(
+            self.target,
+            option.hard_ttl(),
+            encode_message(&request),
+            |mut to, request| async move { to.vote(request).await },
+        );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer: VoteResponse<RaftId> = self.decode_reply(&answer)?;
         steps::record("vote", || {

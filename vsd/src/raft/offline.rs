@@ -119,7 +119,11 @@ pub(crate) fn summarize_offline(dir: &Path, node: NodeId) -> Result<OfflineSumma
         last_term: last.map_or(0, |id| id.leader_id.term),
         last_ms: log.backwards().map_while(Result::ok).find_map(written),
         // where no other node votes, a durable entry is committed
-        unconfirmed: if voters.iter().all(|voters| *voters == BTreeSet::from([node])) { 0 } else { behind },
+        unconfirmed: if voters.iter().all(|voters| *voters == BTreeSet::from([node])) {
+            0
+        } else {
+            behind
+        },
         voters,
         previous_voters: before.map(|before| voter_sets(&before)).unwrap_or_default(),
         addrs,
@@ -146,8 +150,8 @@ pub(crate) fn read_incarnation(dir: &Path) -> Option<u64> {
 fn copy_with_log(dir: &Path, copy: &Path) -> Result<Generation, OpenError> {
     let root = dir.join("state");
     let wrong = |error: StateError| failed(&root, error);
-    let pointer =
-        generation::read_pointer(&root)?.ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
+    let pointer = generation::read_pointer(&root)?
+        .ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
     generation::open_generation(&root, pointer.generation)?.copy_to(copy).map_err(wrong)?;
     let copied = Generation::open(copy.to_owned())?;
     let log = OfflineLog::read(&dir.join("raft"))?;
@@ -174,14 +178,22 @@ fn failed(path: &Path, error: StateError) -> OpenError {
 ///
 /// # Errors
 /// When the folder is damaged, or the file cannot be written.
-pub(crate) fn save_snapshot(dir: &Path, node: NodeId, into: &Path, saved_ms: u64) -> Result<SnapshotInfo, OpenError> {
+pub(crate) fn save_snapshot(
+    dir: &Path,
+    node: NodeId,
+    into: &Path,
+    saved_ms: u64,
+) -> Result<SnapshotInfo, OpenError> {
     let summary = summarize_offline(dir, node)?;
     let copy = dir.join("state").join(CHECKPOINT);
     let wrong = |error: StateError| failed(&copy, error);
     let generation = copy_with_log(dir, &copy)?;
     let tables = generation.tables();
     let counts = counts(&View::new(&tables)).map_err(|error| wrong(error.into()))?;
-    let cluster = View::new(&tables).cluster().map_err(|error| wrong(error.into()))?.unwrap_or(summary.cluster);
+    let cluster = View::new(&tables)
+        .cluster()
+        .map_err(|error| wrong(error.into()))?
+        .unwrap_or(summary.cluster);
     let saved = SnapshotInfo {
         cluster: cluster.id,
         incarnation: cluster.incarnation.into(),
@@ -265,7 +277,8 @@ fn create_incarnation(
         let (node, addr) = match first_member {
             FirstMember::Known(node) => {
                 let known = View::new(txn).node(*node)?.filter(|known| !known.removed);
-                let known = known.ok_or_else(|| TableError::Read(format!("{node} is none of its nodes")))?;
+                let known = known
+                    .ok_or_else(|| TableError::Read(format!("{node} is none of its nodes")))?;
                 (*node, known.spec.addr)
             }
             FirstMember::New(spec) => (register(txn, index, spec, wall_ms)?, spec.addr.clone()),
@@ -277,7 +290,12 @@ fn create_incarnation(
     })
 }
 
-fn register(txn: &mut Txn<'_>, index: u64, spec: &NodeSpec, wall_ms: u64) -> Result<NodeId, TableError> {
+fn register(
+    txn: &mut Txn<'_>,
+    index: u64,
+    spec: &NodeSpec,
+    wall_ms: u64,
+) -> Result<NodeId, TableError> {
     let command = Command::NodeJoin { key: Uuid::from_bytes(rand::random()), spec: spec.clone() };
     match apply(txn, index, &CommandEntry { wall_ms, client: None, command })? {
         Response::Node { node, .. } => Ok(node),
@@ -295,7 +313,8 @@ pub(crate) struct PreparedIncarnation {
 /// The first step: stores a vote in a new term, and returns the term.
 pub(crate) fn raise_term(dir: &Path, node: NodeId) -> Result<u64, OpenError> {
     let offline = OfflineMeta::open(dir)?;
-    let term = offline.last().map_or(0, |id| id.leader_id.term).max(offline.log.vote.leader_id().term) + 1;
+    let term =
+        offline.last().map_or(0, |id| id.leader_id.term).max(offline.log.vote.leader_id().term) + 1;
     drop(offline);
     write_vote(&dir.join("raft"), Vote::new(term, node.0))?;
     Ok(term)
@@ -309,18 +328,24 @@ pub(crate) fn prepare_incarnation(
     wall_ms: u64,
 ) -> Result<PreparedIncarnation, OpenError> {
     let root = dir.join("state");
-    let pointer =
-        generation::read_pointer(&root)?.ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
+    let pointer = generation::read_pointer(&root)?
+        .ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
     let next = pointer.generation + 1;
     let generation = copy_with_log(dir, &generation::generation_folder(&root, next))?;
     let begun = create_incarnation(&generation, term, &FirstMember::Known(node), wall_ms);
     let (at, incarnation, _) = begun.map_err(|error| failed(&root, error))?;
     sync_dir(&root).map_err(OpenError::io(&root))?;
-    Ok(PreparedIncarnation { pointer: Pointer { generation: next, snapshot: Some(at) }, incarnation })
+    Ok(PreparedIncarnation {
+        pointer: Pointer { generation: next, snapshot: Some(at) },
+        incarnation,
+    })
 }
 
 /// The last step: makes the new incarnation the current one.
-pub(crate) fn activate_incarnation(dir: &Path, prepared: &PreparedIncarnation) -> Result<(), OpenError> {
+pub(crate) fn activate_incarnation(
+    dir: &Path,
+    prepared: &PreparedIncarnation,
+) -> Result<(), OpenError> {
     let root = dir.join("state");
     generation::write_pointer(&root, &prepared.pointer).map_err(OpenError::io(&root))
 }
@@ -373,7 +398,8 @@ pub(crate) fn load_snapshot(
     let cluster = cluster.ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?.id;
     drop(generation);
     write_vote(&dir.join("raft"), Vote::new(term, node.0))?;
-    generation::write_pointer(&root, &Pointer { generation: 1, snapshot: Some(at) }).map_err(OpenError::io(&root))?;
+    generation::write_pointer(&root, &Pointer { generation: 1, snapshot: Some(at) })
+        .map_err(OpenError::io(&root))?;
     sync_dir(dir).map_err(OpenError::io(dir))?;
     Ok(LoadedSnapshot { cluster, incarnation, node })
 }

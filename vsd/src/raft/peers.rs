@@ -35,7 +35,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
 };
-use vs_wire::{MESSAGE_BYTES_MAX, failure_from_status, status_from_failure, v1::peer_client::PeerClient};
+use vs_wire::{
+    MESSAGE_BYTES_MAX, failure_from_status, status_from_failure, v1::peer_client::PeerClient,
+};
 use vsd_core::meta::{TableError, View};
 
 use crate::system::as_millis;
@@ -135,7 +137,12 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 
 impl Peers {
     /// Connections have the local address `from`, if there is one, and live on `threads`.
-    pub(crate) fn new(me: PeerIdentity, from: Option<IpAddr>, data_dir: Option<&Path>, threads: Handle) -> Self {
+    pub(crate) fn new(
+        me: PeerIdentity,
+        from: Option<IpAddr>,
+        data_dir: Option<&Path>,
+        threads: Handle,
+    ) -> Self {
         let (addrs, recorded_addrs, leading, links, last_answers, newer) = Default::default();
         let data_dir = data_dir.unwrap_or(Path::new(".")).to_owned();
         Self(Arc::new(Inner {
@@ -195,7 +202,8 @@ impl Peers {
     /// How long ago a majority of each of these sets had answered this node as its leader.
     pub(crate) fn since_quorum(&self, configs: &[BTreeSet<u64>]) -> Duration {
         let silence = |voters: &BTreeSet<u64>| {
-            let mut silences: Vec<_> = voters.iter().map(|voter| self.since_answer(NodeId(*voter))).collect();
+            let mut silences: Vec<_> =
+                voters.iter().map(|voter| self.since_answer(NodeId(*voter))).collect();
             silences.sort_unstable();
             silences.get(voters.len() / 2).copied().unwrap_or_default()
         };
@@ -229,11 +237,16 @@ impl Peers {
     pub(crate) fn note_incarnation(&self, incarnation: u64, addr: &str) {
         let Inner { identity: me, data_dir, newer, .. } = &*self.0;
         let mut newer = lock(newer);
-        let was_logged = newer.as_ref().is_some_and(|newer| newer.warned_at.elapsed() < WARN_INTERVAL);
+        let was_logged =
+            newer.as_ref().is_some_and(|newer| newer.warned_at.elapsed() < WARN_INTERVAL);
         if incarnation <= me.incarnation || was_logged {
             return;
         }
-        *newer = Some(NewerIncarnation { incarnation, addr: addr.to_owned(), warned_at: Instant::now() });
+        *newer = Some(NewerIncarnation {
+            incarnation,
+            addr: addr.to_owned(),
+            warned_at: Instant::now(),
+        });
         tracing::error!(
             "the cluster went on as incarnation {incarnation} after a recovery; this node has incarnation {} and is refused. \
              Stop it and run `{}`: its chunks are kept",
@@ -310,11 +323,14 @@ impl Peers {
         if let Some(Ok(addr)) = self.addr(self.0.identity.node).map(|addr| addr.parse()) {
             request.metadata_mut().insert(ADDR, addr);
         }
-        let called = self.0.threads.spawn(tokio::time::timeout(within, ask(client(channel), request)));
+        let called =
+            self.0.threads.spawn(tokio::time::timeout(within, ask(client(channel), request)));
         match called.await {
             Ok(Ok(Ok(response))) => Ok(response.into_inner()),
             Ok(Ok(Err(status))) => {
-                if let (Some(theirs), Some(addr)) = (number(status.metadata(), INCARNATION), self.addr(node)) {
+                if let (Some(theirs), Some(addr)) =
+                    (number(status.metadata(), INCARNATION), self.addr(node))
+                {
                     self.note_incarnation(theirs, &addr);
                 }
                 Err(to_peer_error(&status))
@@ -326,7 +342,11 @@ impl Peers {
 
     /// Refuses a call that is not meant for this node; returns the sender of one that is.
     /// `certified` is the node that the certificate of the connection names.
-    pub(crate) fn verify_caller(&self, metadata: &MetadataMap, certified: Option<NodeId>) -> Result<NodeId, Status> {
+    pub(crate) fn verify_caller(
+        &self,
+        metadata: &MetadataMap,
+        certified: Option<NodeId>,
+    ) -> Result<NodeId, Status> {
         let me = self.0.identity;
         let from = check(metadata, me).map_err(|failure| {
             let mut status = status_from_failure(&failure);
@@ -367,7 +387,9 @@ where
 }
 
 fn client(channel: Channel) -> PeerClient<Channel> {
-    PeerClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX)
+    PeerClient::new(channel)
+        .max_decoding_message_size(MESSAGE_BYTES_MAX)
+        .max_encoding_message_size(MESSAGE_BYTES_MAX)
 }
 
 /// Tells the peer's own refusal from a failed connection.
@@ -414,7 +436,8 @@ fn channel(
         let (target, tls) = (target.clone(), tls.clone().or_else(Credentials::current));
         async move {
             let preface = if tls.is_some() { TLS_PREFACE } else { PREFACE };
-            let connecting = async { open_stream(connect(&target, from).await?, preface, tls.as_deref()).await };
+            let connecting =
+                async { open_stream(connect(&target, from).await?, preface, tls.as_deref()).await };
             let connected = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await;
             let connected = connected.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
             connected.map(TokioIo::new).map_err(NoConnection)
@@ -436,7 +459,8 @@ async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<TcpStream> {
         }
         connect_to(addr, from).await
     };
-    let mut attempts: FuturesUnordered<_> = (0..).zip(tokio::net::lookup_host(target).await?).map(attempt).collect();
+    let mut attempts: FuturesUnordered<_> =
+        (0..).zip(tokio::net::lookup_host(target).await?).map(attempt).collect();
     while let Some(connected) = attempts.next().await {
         match connected {
             Ok(stream) => return Ok(stream),
@@ -477,17 +501,26 @@ fn number(metadata: &MetadataMap, name: &str) -> Option<u64> {
 
 fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     let refused = |why: String| {
-        Failure::new(ErrorCode::Conflict, format!("{} is not the node that was meant", me.node)).because(why)
+        Failure::new(ErrorCode::Conflict, format!("{} is not the node that was meant", me.node))
+            .because(why)
     };
     if text(metadata, CLUSTER) != me.cluster.to_string() {
-        return Err(refused(format!("it belongs to cluster {}, the caller to another", me.cluster)));
+        return Err(refused(format!(
+            "it belongs to cluster {}, the caller to another",
+            me.cluster
+        )));
     }
     if number(metadata, INCARNATION) != Some(me.incarnation) {
         let theirs = text(metadata, INCARNATION);
-        return Err(refused(format!("it is of incarnation {} of the cluster, the caller of {theirs}", me.incarnation)));
+        return Err(refused(format!(
+            "it is of incarnation {} of the cluster, the caller of {theirs}",
+            me.incarnation
+        )));
     }
     if number(metadata, TO) != Some(me.node.0) {
         return Err(refused("this address belonged to another node before".to_owned()));
     }
-    number(metadata, FROM).map(NodeId).ok_or_else(|| refused("the caller does not say who it is".to_owned()))
+    number(metadata, FROM)
+        .map(NodeId)
+        .ok_or_else(|| refused("the caller does not say who it is".to_owned()))
 }

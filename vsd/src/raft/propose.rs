@@ -75,14 +75,24 @@ impl From<Result<Response, MetaError>> for ProposeReply {
     fn from(answer: Result<Response, MetaError>) -> Self {
         match answer {
             // worded here, because the other node may be older and not know the code
-            Ok(Response::Rejected(why)) => Self::Applied(Box::new(Response::Rejected(why.into_text()))),
-            Ok(Response::UploadFailed(why)) => Self::Applied(Box::new(Response::UploadFailed(why.into_text()))),
+            Ok(Response::Rejected(why)) => {
+                Self::Applied(Box::new(Response::Rejected(why.into_text())))
+            }
+            Ok(Response::UploadFailed(why)) => {
+                Self::Applied(Box::new(Response::UploadFailed(why.into_text())))
+            }
             Ok(response) => Self::Applied(Box::new(response)),
-            Err(MetaError::NotLeader { .. } | MetaError::NoTransferTarget { .. }) => Self::NotLeader,
+            Err(MetaError::NotLeader { .. } | MetaError::NoTransferTarget { .. }) => {
+                Self::NotLeader
+            }
             Err(MetaError::Busy) => Self::Busy,
             Err(MetaError::TooLong(bytes)) => Self::TooLong(bytes),
-            Err(MetaError::OutcomeUnknown(_) | MetaError::NoQuorum(_) | MetaError::Removed { .. }) => Self::Unknown,
-            Err(error @ (MetaError::Stopped(_) | MetaError::Tables(_))) => Self::Stopped(error.to_string()),
+            Err(
+                MetaError::OutcomeUnknown(_) | MetaError::NoQuorum(_) | MetaError::Removed { .. },
+            ) => Self::Unknown,
+            Err(error @ (MetaError::Stopped(_) | MetaError::Tables(_))) => {
+                Self::Stopped(error.to_string())
+            }
         }
     }
 }
@@ -111,10 +121,22 @@ pub(crate) struct Proposals {
 }
 
 impl Proposals {
-    pub(crate) fn new(raft: Raft, leadership: Leadership, peers: Peers, state: StateStore, threads: Handle) -> Self {
+    pub(crate) fn new(
+        raft: Raft,
+        leadership: Leadership,
+        peers: Peers,
+        state: StateStore,
+        threads: Handle,
+    ) -> Self {
         let (queue, queued) = mpsc::unbounded_channel();
         threads.spawn(write_batches(raft, state.clone(), queued));
-        Self { queue, leadership, peers, state, in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)) }
+        Self {
+            queue,
+            leadership,
+            peers,
+            state,
+            in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)),
+        }
     }
 
     /// Returns once no proposal is in flight here.
@@ -123,7 +145,11 @@ impl Proposals {
         drop(self.in_flight.acquire_many(PROPOSALS_MAX).await);
     }
 
-    pub(crate) async fn propose(&self, origin: CommandOrigin, command: Command) -> Result<Response, MetaError> {
+    pub(crate) async fn propose(
+        &self,
+        origin: CommandOrigin,
+        command: Command,
+    ) -> Result<Response, MetaError> {
         if command.version() > BASE_COMMAND_VERSION
             && let Some(rejection) = blocked_by_old_node(self.state.read().tables(), &command)?
         {
@@ -139,17 +165,27 @@ impl Proposals {
         let mut is_outcome_unknown = false;
         loop {
             let now = Instant::now();
-            let leads = self.leadership.wait_for_leader(leaderless_until.saturating_duration_since(now)).await;
+            let leads = self
+                .leadership
+                .wait_for_leader(leaderless_until.saturating_duration_since(now))
+                .await;
             let attempt = match leads {
                 CurrentLeader::ThisNode => self.propose_as_leader(&forwarded).await,
                 CurrentLeader::Other(leader) => self.forward(leader, &forwarded, until).await,
                 CurrentLeader::Unknown => {
-                    return Err(quorum::no_quorum_error(&self.leadership, &self.peers, is_outcome_unknown).await);
+                    return Err(quorum::no_quorum_error(
+                        &self.leadership,
+                        &self.peers,
+                        is_outcome_unknown,
+                    )
+                    .await);
                 }
             };
             match attempt {
                 Err(MetaError::NotLeader { .. }) if Instant::now() < until => {}
-                Err(MetaError::OutcomeUnknown(_)) if Instant::now() < until && origin != CommandOrigin::Anonymous => {
+                Err(MetaError::OutcomeUnknown(_))
+                    if Instant::now() < until && origin != CommandOrigin::Anonymous =>
+                {
                     is_outcome_unknown = true
                 }
                 ended => return ended,
@@ -159,12 +195,19 @@ impl Proposals {
     }
 
     /// Proposes as the leader, for this node or for another one.
-    pub(crate) async fn propose_as_leader(&self, forwarded: &ForwardedCommand) -> Result<Response, MetaError> {
+    pub(crate) async fn propose_as_leader(
+        &self,
+        forwarded: &ForwardedCommand,
+    ) -> Result<Response, MetaError> {
         if self.leadership.current_leader() != CurrentLeader::ThisNode {
             return Err(MetaError::NotLeader { leader: None });
         }
         let permit = self.in_flight.clone().try_acquire_owned().map_err(|_| MetaError::Busy)?;
-        let entry = CommandEntry { wall_ms: wall_ms(), client: forwarded.client, command: forwarded.command.clone() };
+        let entry = CommandEntry {
+            wall_ms: wall_ms(),
+            client: forwarded.client,
+            command: forwarded.command.clone(),
+        };
         let bytes = codec::encode(&entry).len();
         if bytes > ENTRY_BYTES_MAX {
             return Err(MetaError::TooLong(bytes));
@@ -190,8 +233,9 @@ impl Proposals {
     ) -> Result<Response, MetaError> {
         let request = v1::ProposeRequest { kept: codec::encode(forwarded) };
         let within = until.saturating_duration_since(Instant::now());
-        let asked =
-            self.peers.call(leader, within, request, |mut to, request| async move { to.propose(request).await });
+        let asked = self.peers.call(leader, within, request, |mut to, request| async move {
+            to.propose(request).await
+        });
         let answer = tokio::select! {
             answer = asked => answer,
             () = self.leadership.wait_until_deposed(CurrentLeader::Other(leader)) => {
@@ -199,7 +243,9 @@ impl Proposals {
             }
         };
         match answer {
-            Ok(answer) => codec::decode::<ProposeReply>(&answer.kept).map_err(MetaError::stopped)?.into_result(),
+            Ok(answer) => codec::decode::<ProposeReply>(&answer.kept)
+                .map_err(MetaError::stopped)?
+                .into_result(),
             Err(PeerError::NoAddress | PeerError::Refused(_) | PeerError::NotSent(_)) => {
                 Err(MetaError::NotLeader { leader: None })
             }

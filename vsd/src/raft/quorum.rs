@@ -20,7 +20,11 @@ const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 const OFFLINE_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Probes the voters. `is_outcome_unknown`: a command was sent that may have been applied.
-pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers, is_outcome_unknown: bool) -> MetaError {
+pub(crate) async fn no_quorum_error(
+    leadership: &Leadership,
+    peers: &Peers,
+    is_outcome_unknown: bool,
+) -> MetaError {
     let metrics = leadership.metrics();
     if let Err(fatal) = metrics.running_state {
         return MetaError::stopped(fatal);
@@ -35,7 +39,10 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers, is_o
     };
     let probes = join_all(voters.iter().map(|voter| call(*voter))).await;
     if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
-        return MetaError::Removed { node: leadership.node(), member: peers.addr(probe.node).unwrap_or_default() };
+        return MetaError::Removed {
+            node: leadership.node(),
+            member: peers.addr(probe.node).unwrap_or_default(),
+        };
     }
     MetaError::NoQuorum(QuorumReport {
         reachable: probes.iter().filter(|probe| probe.answered).count(),
@@ -72,13 +79,19 @@ pub(crate) async fn probe_node(peers: &Peers, node: NodeId, within: Duration) ->
     let addr = peers.addr(node).unwrap_or_default();
     // asks with an empty log, for which nobody votes
     let poll = v1::PollRequest::default();
-    let asked = peers.call(node, within, poll, |mut to, request| async move { to.poll(request).await });
+    let asked =
+        peers.call(node, within, poll, |mut to, request| async move { to.poll(request).await });
     match asked.await {
         Ok(answer) => {
             let line = format!("{node} {addr}  ok ({}, term {})", answer.state, answer.term);
             NodeProbe { node, answered: true, says_removed: answer.caller_removed, line }
         }
-        Err(why) => NodeProbe { node, answered: false, says_removed: false, line: format!("{node} {addr}  {why}") },
+        Err(why) => NodeProbe {
+            node,
+            answered: false,
+            says_removed: false,
+            line: format!("{node} {addr}  {why}"),
+        },
     }
 }
 

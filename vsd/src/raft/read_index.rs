@@ -77,7 +77,8 @@ impl ReadIndexWorker {
     }
 
     async fn confirm_read_index(&mut self) -> Result<u64, MetaError> {
-        let (until, leaderless_until) = (Instant::now() + ROUND_TIMEOUT, Instant::now() + LEADERLESS_MAX);
+        let (until, leaderless_until) =
+            (Instant::now() + ROUND_TIMEOUT, Instant::now() + LEADERLESS_MAX);
         loop {
             let timeout = leaderless_until.saturating_duration_since(Instant::now());
             let leads = self.leadership.wait_for_leader(timeout).await;
@@ -101,8 +102,9 @@ impl ReadIndexWorker {
     async fn read_index(&self, leads: CurrentLeader, within: Duration) -> Result<u64, MetaError> {
         let CurrentLeader::Other(leader) = leads else { return self.local_read_index().await };
         let request = v1::ReadIndexRequest {};
-        let asked =
-            self.peers.call(leader, within, request, |mut to, request| async move { to.read_index(request).await });
+        let asked = self.peers.call(leader, within, request, |mut to, request| async move {
+            to.read_index(request).await
+        });
         match asked.await {
             Ok(answer) => Ok(answer.index),
             Err(PeerError::Timeout(within)) => Err(MetaError::OutcomeUnknown(within)),
@@ -124,7 +126,9 @@ impl ReadIndexWorker {
     }
 
     async fn wait_applied(&mut self, index: u64, until: Instant) -> Result<u64, MetaError> {
-        let applied = tokio::time::timeout_at(until, self.applied.wait_for(|applied| *applied >= index)).await;
+        let applied =
+            tokio::time::timeout_at(until, self.applied.wait_for(|applied| *applied >= index))
+                .await;
         match applied {
             Ok(Ok(applied)) => Ok(*applied),
             Ok(Err(_)) => Err(MetaError::stopped("it is shutting down")),

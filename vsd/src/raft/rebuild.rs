@@ -11,7 +11,8 @@ use vsd_core::meta::View;
 use super::{
     database::{OpenError, sync_dir},
     generation::{
-        Generation, OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists, write_pointer,
+        Generation, OfflineState, Pointer, generation_folder, read_pointer, remove_dir_if_exists,
+        write_pointer,
     },
     log::OfflineLog,
     snapshot_file,
@@ -25,35 +26,57 @@ const DAMAGED: &str = "damaged";
 /// applies the log again. A damaged log is left to those who open it.
 pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
     let root = dir.join("state");
-    let Some(log) = OfflineLog::read(&dir.join("raft")).ok().filter(|log| log.last.is_some()) else { return Ok(()) };
+    let Some(log) = OfflineLog::read(&dir.join("raft")).ok().filter(|log| log.last.is_some())
+    else {
+        return Ok(());
+    };
     let why = match OfflineState::open(&root) {
         Ok(Some(state)) if state.applied >= log.purged => return Ok(()),
         Ok(Some(_)) => "the state ends before the log begins".to_owned(),
         Ok(None) => "the state is missing".to_owned(),
         Err(error) => error.to_string(),
     };
-    let old = read_pointer(&root).ok().flatten().unwrap_or(Pointer { generation: 1, snapshot: None });
+    let old =
+        read_pointer(&root).ok().flatten().unwrap_or(Pointer { generation: 1, snapshot: None });
     let needed = log.purged.max(old.snapshot);
-    let snapshot = newest_snapshot(&root, |last| needed <= last && last <= log.last.max(old.snapshot));
+    let snapshot =
+        newest_snapshot(&root, |last| needed <= last && last <= log.last.max(old.snapshot));
     if snapshot.is_none() && needed.is_some() {
-        return Err(OpenError::Lost { path: dir.to_owned(), why: format!("{why}, and there is no intact snapshot") });
+        return Err(OpenError::Lost {
+            path: dir.to_owned(),
+            why: format!("{why}, and there is no intact snapshot"),
+        });
     }
-    tracing::warn!(why, from_snapshot = snapshot.is_some(), "rebuilding the metadata state from the log");
+    tracing::warn!(
+        why,
+        from_snapshot = snapshot.is_some(),
+        "rebuilding the metadata state from the log"
+    );
     replace_generation(&root, &old, snapshot.as_deref(), &log).map_err(OpenError::io(&root))
 }
 
 /// The newest intact snapshot whose last entry fits the log.
-fn newest_snapshot(root: &Path, fits: impl Fn(Option<LogId>) -> bool) -> Option<std::path::PathBuf> {
+fn newest_snapshot(
+    root: &Path,
+    fits: impl Fn(Option<LogId>) -> bool,
+) -> Option<std::path::PathBuf> {
     let files = fs::read_dir(root.join("snapshots")).ok()?.flatten().map(|entry| entry.path());
-    let intact =
-        files.filter_map(|path| Some((snapshot_file::verify(&File::open(&path).ok()?).ok()?.meta.last_log_id, path)));
+    let intact = files.filter_map(|path| {
+        Some((snapshot_file::verify(&File::open(&path).ok()?).ok()?.meta.last_log_id, path))
+    });
     intact.filter(|(last, _)| fits(*last)).max().map(|(_, path)| path)
 }
 
 /// After a crash in between, the pointer still names a state that does not open.
-fn replace_generation(root: &Path, old: &Pointer, snapshot: Option<&Path>, log: &OfflineLog) -> io::Result<()> {
+fn replace_generation(
+    root: &Path,
+    old: &Pointer,
+    snapshot: Option<&Path>,
+    log: &OfflineLog,
+) -> io::Result<()> {
     let new = Pointer { generation: old.generation + 1, ..*old };
-    let (damaged, folder) = (generation_folder(root, old.generation), generation_folder(root, new.generation));
+    let (damaged, folder) =
+        (generation_folder(root, old.generation), generation_folder(root, new.generation));
     fs::create_dir_all(root)?;
     remove_dir_if_exists(&folder)?;
     if let Some(snapshot) = snapshot {

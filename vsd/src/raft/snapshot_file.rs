@@ -91,7 +91,10 @@ pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()
 fn names(folder: &Path) -> io::Result<Vec<String>> {
     let mut names = Vec::new();
     for entry in fs::read_dir(folder)? {
-        let name = entry?.file_name().into_string().map_err(|_| invalid_archive("a file name that is not text"))?;
+        let name = entry?
+            .file_name()
+            .into_string()
+            .map_err(|_| invalid_archive("a file name that is not text"))?;
         if is_plain(&name) && !name.starts_with("LOG") && name != "LOCK" {
             names.push(name);
         }
@@ -220,7 +223,8 @@ mod tests {
         fs::write(folder.path().join("CURRENT"), b"").expect("written");
         fs::write(folder.path().join("LOG"), b"not part of it").expect("written");
         let mut file = tempfile::tempfile().expect("a file");
-        pack(&Header { meta: SnapshotMeta::default(), saved: None }, folder.path(), &file).expect("packed");
+        pack(&Header { meta: SnapshotMeta::default(), saved: None }, folder.path(), &file)
+            .expect("packed");
         let mut bytes = Vec::new();
         file.rewind().expect("seekable");
         file.read_to_end(&mut bytes).expect("readable");
@@ -238,7 +242,10 @@ mod tests {
         let unpacked = unpack(&file, &target);
         assert_eq!(verified.is_ok(), unpacked.is_ok(), "both see the same");
         unpacked?;
-        names(&target)?.into_iter().map(|name| Ok((name.clone(), fs::read(target.join(name))?))).collect()
+        names(&target)?
+            .into_iter()
+            .map(|name| Ok((name.clone(), fs::read(target.join(name))?)))
+            .collect()
     }
 
     #[test]

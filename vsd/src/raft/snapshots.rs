@@ -55,7 +55,11 @@ impl PendingSnapshot {
 impl SnapshotStore {
     /// Finds the newest snapshot that is not ahead of the state, and not older than the one the state was installed from:
     /// the log has no entries between an older one and the state. Removes everything else.
-    pub(crate) fn open(folder: &Path, installed: Option<LogId>, applied: Option<LogId>) -> Result<Self, OpenError> {
+    pub(crate) fn open(
+        folder: &Path,
+        installed: Option<LogId>,
+        applied: Option<LogId>,
+    ) -> Result<Self, OpenError> {
         fs::create_dir_all(folder).map_err(OpenError::io(folder))?;
         let mut newest: Option<Current> = None;
         for entry in fs::read_dir(folder).map_err(OpenError::io(folder))? {
@@ -66,12 +70,17 @@ impl SnapshotStore {
             match read_meta(&path) {
                 Ok(meta) if meta.last_log_id > applied || meta.last_log_id < installed => {}
                 Ok(meta) => {
-                    if newest.as_ref().is_none_or(|newest| newest.meta.last_log_id < meta.last_log_id) {
+                    if newest
+                        .as_ref()
+                        .is_none_or(|newest| newest.meta.last_log_id < meta.last_log_id)
+                    {
                         newest = Some(Current { meta, path });
                     }
                 }
                 // the state has everything in it, and the next snapshot replaces it
-                Err(error) => tracing::warn!(path = %path.display(), %error, "removing a damaged snapshot"),
+                Err(error) => {
+                    tracing::warn!(path = %path.display(), %error, "removing a damaged snapshot")
+                }
             }
         }
         let snapshots = Self { folder: folder.to_owned(), current: Mutex::new(None) };
@@ -83,11 +92,17 @@ impl SnapshotStore {
     /// The current snapshot.
     pub(crate) fn current(&self) -> Result<Option<(SnapshotMeta, File)>, SnapshotError> {
         let current = self.current.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        current.map(|Current { meta, path }| Ok((meta, File::open(&path).map_err(at(&path))?))).transpose()
+        current
+            .map(|Current { meta, path }| Ok((meta, File::open(&path).map_err(at(&path))?)))
+            .transpose()
     }
 
     /// Packs a checkpoint and makes it the current snapshot.
-    pub(crate) fn store(&self, meta: &SnapshotMeta, checkpoint: &Path) -> Result<(), SnapshotError> {
+    pub(crate) fn store(
+        &self,
+        meta: &SnapshotMeta,
+        checkpoint: &Path,
+    ) -> Result<(), SnapshotError> {
         let new = self.folder.join(NEW);
         let packed = File::create(&new).and_then(|file| {
             snapshot_file::pack(&Header { meta: meta.clone(), saved: None }, checkpoint, &file)?;
@@ -100,11 +115,20 @@ impl SnapshotStore {
     /// An empty file for a snapshot to arrive in.
     pub(crate) fn create_incoming(&self) -> Result<File, SnapshotError> {
         let path = self.folder.join(RECEIVING);
-        File::options().read(true).write(true).create(true).truncate(true).open(&path).map_err(at(&path))
+        File::options()
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(true)
+            .open(&path)
+            .map_err(at(&path))
     }
 
     /// Makes a durable copy of a received snapshot.
-    pub(crate) fn persist_incoming(&self, received: &mut File) -> Result<PendingSnapshot, SnapshotError> {
+    pub(crate) fn persist_incoming(
+        &self,
+        received: &mut File,
+    ) -> Result<PendingSnapshot, SnapshotError> {
         let path = self.folder.join(RECEIVED);
         let pending = File::create(&path).and_then(|mut file| {
             received.seek(SeekFrom::Start(0))?;
@@ -116,7 +140,11 @@ impl SnapshotStore {
     }
 
     /// Makes a durable snapshot the current one and removes older ones. If there is a newer one, this one is removed.
-    pub(crate) fn publish(&self, pending: PendingSnapshot, meta: &SnapshotMeta) -> Result<(), SnapshotError> {
+    pub(crate) fn publish(
+        &self,
+        pending: PendingSnapshot,
+        meta: &SnapshotMeta,
+    ) -> Result<(), SnapshotError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.as_ref().is_some_and(|current| current.meta.last_log_id > meta.last_log_id) {
             return fs::remove_file(&pending.0).map_err(at(&pending.0));
@@ -132,7 +160,8 @@ impl SnapshotStore {
     fn remove_others(&self, current: Option<&Current>, ending: Option<&str>) -> io::Result<()> {
         for entry in fs::read_dir(&self.folder)? {
             let path = entry?.path();
-            let is_meant = ending.is_none_or(|ending| path.extension().is_some_and(|has| has == ending));
+            let is_meant =
+                ending.is_none_or(|ending| path.extension().is_some_and(|has| has == ending));
             if is_meant && current.is_none_or(|current| current.path != path) {
                 fs::remove_file(&path)?;
             }

@@ -21,18 +21,25 @@ use std::{
     time::Duration,
 };
 
-use openraft::{EntryPayload, ErrorSubject, ErrorVerb, OptionalSend, RaftSnapshotBuilder, storage::RaftStateMachine};
+use openraft::{
+    EntryPayload, ErrorSubject, ErrorVerb, OptionalSend, RaftSnapshotBuilder,
+    storage::RaftStateMachine,
+};
 use tokio::sync::watch;
 use vsd_core::meta::{Command, table::Response};
 
 use super::{
     database::{OpenError, sync_dir},
     generation::{
-        BATCH_ENTRIES, CHECKPOINT, Generation, LAST_WALL_MS, Pointer, StateError, StateRead, generation_folder,
-        open_generation, read_pointer, read_snapshot_meta, remove_dir_if_exists, remove_others, trace, write_pointer,
+        BATCH_ENTRIES, CHECKPOINT, Generation, LAST_WALL_MS, Pointer, StateError, StateRead,
+        generation_folder, open_generation, read_pointer, read_snapshot_meta, remove_dir_if_exists,
+        remove_others, trace, write_pointer,
     },
     snapshots::{SnapshotError, SnapshotStore},
-    types::{LogEntry, LogId, Membership, Snapshot, SnapshotMeta, StorageError, TypeConfig, storage_error},
+    types::{
+        LogEntry, LogId, Membership, Snapshot, SnapshotMeta, StorageError, TypeConfig,
+        storage_error,
+    },
 };
 use crate::{
     steps,
@@ -141,9 +148,17 @@ impl StateStore {
 
     /// How long ago the last entry was proposed, by this machine's clock: a leader proposes one every two seconds.
     pub(crate) fn since_last_entry(&self) -> Duration {
-        let wall = self.generation().db.get(LAST_WALL_MS).ok().flatten().and_then(|bytes| bytes.try_into().ok());
+        let wall = self
+            .generation()
+            .db
+            .get(LAST_WALL_MS)
+            .ok()
+            .flatten()
+            .and_then(|bytes| bytes.try_into().ok());
         let now_ms = wall_ms();
-        Duration::from_millis(wall.map_or(now_ms, |wall| now_ms.saturating_sub(u64::from_be_bytes(wall))))
+        Duration::from_millis(
+            wall.map_or(now_ms, |wall| now_ms.saturating_sub(u64::from_be_bytes(wall))),
+        )
     }
 
     /// The state as it was right after the marked entry at `index`.
@@ -211,7 +226,8 @@ impl StateStore {
         remove_dir_if_exists(&folder)?;
         kept.unpack(&folder)?;
         self.crash_point(1)?;
-        let generation = open_generation(root, next).map_err(|error| StateError::Open(error.to_string()))?;
+        let generation =
+            open_generation(root, next).map_err(|error| StateError::Open(error.to_string()))?;
         let held = generation.applied()?;
         if held != meta.last_log_id {
             return Err(StateError::OtherSnapshot { held, named: meta.last_log_id });
@@ -238,7 +254,10 @@ impl StateStore {
     }
 
     /// Where a test can let the process die.
-    #[cfg_attr(not(test), allow(unused, clippy::unused_self, clippy::unnecessary_wraps, reason = "tests die here"))]
+    #[cfg_attr(
+        not(test),
+        allow(unused, clippy::unused_self, clippy::unnecessary_wraps, reason = "tests die here")
+    )]
     fn crash_point(&self, no: u32) -> Result<(), StateError> {
         #[cfg(test)]
         if self.0.crash_at.load(Ordering::SeqCst) == no {
@@ -301,7 +320,8 @@ impl RaftStateMachine<TypeConfig> for StateStore {
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, Membership), StorageError> {
         let generation = self.generation();
-        let state = generation.applied().and_then(|applied| Ok((applied, generation.membership()?)));
+        let state =
+            generation.applied().and_then(|applied| Ok((applied, generation.membership()?)));
         state.map_err(failed(ErrorSubject::StateMachine, ErrorVerb::Read))
     }
 
@@ -350,14 +370,17 @@ impl RaftStateMachine<TypeConfig> for StateStore {
         let installed = meta.clone();
         let done = blocking(self, move |store| store.install(&installed, &mut file)).await;
         self.0.is_receiving.store(false, Ordering::SeqCst);
-        self.0.broken.send_if_modified(|broken| std::mem::replace(broken, done.is_err()) != done.is_err());
+        self.0
+            .broken
+            .send_if_modified(|broken| std::mem::replace(broken, done.is_err()) != done.is_err());
         done.map_err(failed(ErrorSubject::Snapshot(Some(meta.signature())), ErrorVerb::Write))
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
         let current = self.0.snapshots.current().map_err(StateError::from);
         let current = current.map_err(failed(ErrorSubject::Snapshot(None), ErrorVerb::Read))?;
-        let snapshot = |(meta, file)| Snapshot { meta, snapshot: Box::new(tokio::fs::File::from_std(file)) };
+        let snapshot =
+            |(meta, file)| Snapshot { meta, snapshot: Box::new(tokio::fs::File::from_std(file)) };
         Ok(current.map(snapshot))
     }
 }
@@ -369,7 +392,9 @@ impl RaftSnapshotBuilder<TypeConfig> for StateStore {
         loop {
             match blocking(self, Self::build).await {
                 Ok(snapshot) => return Ok(snapshot),
-                Err(error) => tracing::warn!(%error, "cannot write a snapshot of the metadata; will retry"),
+                Err(error) => {
+                    tracing::warn!(%error, "cannot write a snapshot of the metadata; will retry")
+                }
             }
             tokio::time::sleep(delay).await;
             delay = (delay * 2).min(RETRY_DELAY_MAX);

@@ -125,9 +125,17 @@ impl std::fmt::Display for QuorumReport {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let need = self.voters / 2 + 1;
         if self.reachable < need {
-            write!(f, "no quorum: {} of {} voters reachable (need {need})", self.reachable, self.voters)
+            write!(
+                f,
+                "no quorum: {} of {} voters reachable (need {need})",
+                self.reachable, self.voters
+            )
         } else {
-            write!(f, "no quorum: {} of {} voters reachable, and none leads yet", self.reachable, self.voters)
+            write!(
+                f,
+                "no quorum: {} of {} voters reachable, and none leads yet",
+                self.reachable, self.voters
+            )
         }
     }
 }

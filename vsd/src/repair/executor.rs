@@ -30,7 +30,10 @@ pub(crate) struct RepairerHandle {
 }
 
 /// Starts the repairer, which works until it is stopped.
-pub(crate) fn spawn_repairer(host: DaemonHost, stop: CancellationToken) -> (RepairerHandle, JoinHandle<()>) {
+pub(crate) fn spawn_repairer(
+    host: DaemonHost,
+    stop: CancellationToken,
+) -> (RepairerHandle, JoinHandle<()>) {
     let repairer = Arc::new(Repairer::new(host));
     let (actions, mut pending) = mpsc::channel::<PendingAction>(ACTIONS_QUEUED_MAX);
     let handle = RepairerHandle { repairer: Arc::clone(&repairer), actions };
@@ -43,7 +46,9 @@ pub(crate) fn spawn_repairer(host: DaemonHost, stop: CancellationToken) -> (Repa
         };
         // a pass reads all assets without a pause, and must not hold up the calls of clients
         let mut running = Box::pin(repairer.run());
-        let running = std::future::poll_fn(|context| tokio::task::block_in_place(|| running.as_mut().poll(context)));
+        let running = std::future::poll_fn(|context| {
+            tokio::task::block_in_place(|| running.as_mut().poll(context))
+        });
         stop.run_until_cancelled(async { tokio::join!(running, apply_actions) }).await;
     };
     (handle, tokio::spawn(work))
@@ -56,7 +61,12 @@ impl RepairerHandle {
 
     /// Returns once the repairer has applied the action.
     pub(crate) async fn send_action(&self, action: OperatorAction) -> Result<(), Failure> {
-        let busy = || Failure::new(ErrorCode::Busy, "repair is busy; the same request may succeed in a moment");
+        let busy = || {
+            Failure::new(
+                ErrorCode::Busy,
+                "repair is busy; the same request may succeed in a moment",
+            )
+        };
         let (reply, applied) = oneshot::channel();
         self.actions.try_send((action, reply)).map_err(|_| busy())?;
         match timeout(ACTION_TIMEOUT, applied).await {

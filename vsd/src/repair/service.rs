@@ -107,21 +107,33 @@ impl RepairService {
     /// Refuses a request that another node forwarded already.
     async fn connect_to_leader(&self, forwarded: bool) -> Result<Client, Failure> {
         let cluster = self.meta.cluster_state();
-        let leader = cluster.leader.and_then(|leader| cluster.members.into_iter().find(|member| member.id == leader));
+        let leader = cluster
+            .leader
+            .and_then(|leader| cluster.members.into_iter().find(|member| member.id == leader));
         match leader {
             Some(leader) if !forwarded => Client::connect(&[leader.addr], LEADER_TIMEOUT).await,
             Some(leader) => {
-                let what = format!("{} is no longer the leader; {} is", self.node, NodeId(leader.id));
+                let what =
+                    format!("{} is no longer the leader; {} is", self.node, NodeId(leader.id));
                 Err(Failure::new(ErrorCode::NotLeader, what))
             }
-            None => Err(Failure::new(ErrorCode::NotLeader, "the cluster has no leader, so nothing is repaired now")),
+            None => Err(Failure::new(
+                ErrorCode::NotLeader,
+                "the cluster has no leader, so nothing is repaired now",
+            )),
         }
     }
 
     fn local_repair_status(&self) -> Result<v1::RepairStatusResponse, Failure> {
         let status = self.repairer.status();
         let repair = status.repair;
-        let rate = self.meta.stale().state.view().setting(SettingName::RepairRate).map_err(MetaError::from)?;
+        let rate = self
+            .meta
+            .stale()
+            .state
+            .view()
+            .setting(SettingName::RepairRate)
+            .map_err(MetaError::from)?;
         Ok(v1::RepairStatusResponse {
             state: repair.state.as_str().to_owned(),
             leader: self.node.0,
@@ -146,9 +158,13 @@ impl RepairService {
         let state = self.meta.read().await?;
         let view = state.view();
         let epoch = view.current_epoch().map_err(MetaError::from)?.unwrap_or_default();
-        let is_stopped = view.cluster().map_err(MetaError::from)?.is_some_and(|cluster| !cluster.may_move_to(epoch));
+        let is_stopped = view
+            .cluster()
+            .map_err(MetaError::from)?
+            .is_some_and(|cluster| !cluster.may_move_to(epoch));
         let epochs = view.epochs_in_use().map_err(MetaError::from)?;
-        let assets_behind: u64 = epochs.iter().filter(|(used, _)| *used < epoch).map(|(_, assets)| assets).sum();
+        let assets_behind: u64 =
+            epochs.iter().filter(|(used, _)| *used < epoch).map(|(_, assets)| assets).sum();
         let mut waiting = moves.wait_reasons;
         let state = match moves.state {
             _ if is_stopped && assets_behind > 0 => "stopped",

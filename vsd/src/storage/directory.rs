@@ -25,8 +25,9 @@ use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_core::{id::DirId, text::counted};
 use vsd_core::storage::{
-    ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig, EngineReader, OpenError,
-    ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome, directories::WritePreference,
+    ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig,
+    EngineReader, OpenError, ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
+    directories::WritePreference,
 };
 
 use super::{
@@ -87,7 +88,8 @@ pub(crate) struct Counters {
 }
 
 /// Upper bounds of the histogram's buckets, in milliseconds.
-pub(crate) const LATENCY_BOUNDS_MS: [u64; 12] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
+pub(crate) const LATENCY_BOUNDS_MS: [u64; 12] =
+    [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
 
 /// A histogram of latencies, by powers of about two.
 #[derive(Debug, Default)]
@@ -137,7 +139,12 @@ pub(crate) struct ReadPermit {
 
 impl<D: Disk + 'static> Directory<D> {
     /// Recovers the directory, logs what was found, and starts its writer.
-    pub(crate) fn open(disk: D, path: &Path, config: EngineConfig, limits: DirLimits) -> Result<Self, OpenError> {
+    pub(crate) fn open(
+        disk: D,
+        path: &Path,
+        config: EngineConfig,
+        limits: DirLimits,
+    ) -> Result<Self, OpenError> {
         let (id, full_percent) = (config.dir, config.full_percent);
         let (engine, recovery) = Engine::open(disk, config)?;
         for finding in recovery.findings {
@@ -153,10 +160,17 @@ impl<D: Disk + 'static> Directory<D> {
         let reader = engine.reader();
         let (queue, counters) = (WriteQueue::new(), Arc::new(Counters::default()));
         let calls = InFlightCalls::new(limits.slow_after);
-        let writer =
-            Writer { id, queue: Arc::clone(&queue), calls: Arc::clone(&calls), counters: Arc::clone(&counters) };
+        let writer = Writer {
+            id,
+            queue: Arc::clone(&queue),
+            calls: Arc::clone(&calls),
+            counters: Arc::clone(&counters),
+        };
         let io = |source| OpenError::Io { file: path.display().to_string(), source };
-        let writer = thread::Builder::new().name(format!("chunks-{id}")).spawn(|| writer.run(engine)).map_err(io)?;
+        let writer = thread::Builder::new()
+            .name(format!("chunks-{id}"))
+            .spawn(|| writer.run(engine))
+            .map_err(io)?;
         Ok(Self {
             id,
             path: path.to_owned(),
@@ -223,10 +237,16 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Deletes a replica if the decision to do so still holds.
-    pub(crate) async fn delete_unneeded(&self, unneeded: UnneededChunk) -> Result<DeleteOutcome, WriteError> {
+    pub(crate) async fn delete_unneeded(
+        &self,
+        unneeded: UnneededChunk,
+    ) -> Result<DeleteOutcome, WriteError> {
         let stopped = || WriteError::ReadOnly(ReadOnlyReason::Stopped);
         let (answer, answered) = oneshot::channel();
-        self.queue.push(WriteRequest::DeleteUnneeded(unneeded, answer)).await.map_err(|QueueClosed| stopped())?;
+        self.queue
+            .push(WriteRequest::DeleteUnneeded(unneeded, answer))
+            .await
+            .map_err(|QueueClosed| stopped())?;
         answered.await.unwrap_or_else(|_| Err(stopped()))
     }
 
@@ -234,7 +254,10 @@ impl<D: Disk + 'static> Directory<D> {
     pub(crate) async fn retire(&self, emptied: Compaction<D>) -> Result<u64, RetireError> {
         let stopped = || RetireError::from(WriteError::ReadOnly(ReadOnlyReason::Stopped));
         let (answer, answered) = oneshot::channel();
-        self.queue.push(WriteRequest::Retire(emptied, answer)).await.map_err(|QueueClosed| stopped())?;
+        self.queue
+            .push(WriteRequest::Retire(emptied, answer))
+            .await
+            .map_err(|QueueClosed| stopped())?;
         answered.await.unwrap_or_else(|_| Err(stopped()))
     }
 
@@ -261,7 +284,11 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
-    pub(crate) async fn get(&self, slot: ReadPermit, key: ChunkKey) -> Result<Bytes, ChunkReadError> {
+    pub(crate) async fn get(
+        &self,
+        slot: ReadPermit,
+        key: ChunkKey,
+    ) -> Result<Bytes, ChunkReadError> {
         let outcome = self.read(slot, move |reader| reader.get(&key)).await;
         match &outcome {
             Ok(bytes) => {
@@ -277,7 +304,11 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Reads a chunk from the device and checks everything; its length in bytes.
-    pub(crate) async fn check(&self, slot: ReadPermit, key: ChunkKey) -> Result<u32, ChunkReadError> {
+    pub(crate) async fn check(
+        &self,
+        slot: ReadPermit,
+        key: ChunkKey,
+    ) -> Result<u32, ChunkReadError> {
         self.read(slot, move |reader| reader.check(&key)).await
     }
 
@@ -350,7 +381,11 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     fn health_from(&self, stats: &Stats) -> DirHealth {
-        DirHealth { is_slow: self.is_slow(), is_read_only: stats.read_only_reason.is_some(), space: stats.space }
+        DirHealth {
+            is_slow: self.is_slow(),
+            is_read_only: stats.read_only_reason.is_some(),
+            space: stats.space,
+        }
     }
 
     /// How many more bytes of chunks it takes, if its disk space is known. Does not call the disk.
@@ -402,7 +437,9 @@ impl<D: Disk + 'static> Directory<D> {
         let warn_percent = u64::from(self.warn_percent);
         if percent >= warn_percent && !self.is_above_warning.swap(true, Relaxed) {
             tracing::warn!(dir = %self.id, path = %self.path.display(), percent, "the disk is filling up");
-        } else if percent + WARN_HYSTERESIS <= warn_percent && self.is_above_warning.swap(false, Relaxed) {
+        } else if percent + WARN_HYSTERESIS <= warn_percent
+            && self.is_above_warning.swap(false, Relaxed)
+        {
             tracing::info!(dir = %self.id, path = %self.path.display(), percent, "the disk has room again");
         }
     }
@@ -418,13 +455,20 @@ impl<D: Disk + 'static> Directory<D> {
             notes.push(format!("{id} ({path}) does not answer in time"));
         }
         if self.is_above_warning.load(Relaxed) {
-            notes.push(format!("the disk of {id} ({path}) is {} % full", stats.space.map_or(0, used_percent)));
+            notes.push(format!(
+                "the disk of {id} ({path}) is {} % full",
+                stats.space.map_or(0, used_percent)
+            ));
         }
-        let removed =
-            [(&self.counters.files_rescued, "were written again"), (&self.counters.files_lost, "count as damaged")];
+        let removed = [
+            (&self.counters.files_rescued, "were written again"),
+            (&self.counters.files_lost, "count as damaged"),
+        ];
         for (files, outcome) in removed.into_iter().filter(|(files, _)| files.load(Relaxed) > 0) {
             let files = counted(files.load(Relaxed), "chunk file");
-            notes.push(format!("something removed {files} from {id} ({path}); the chunks {outcome}"));
+            notes.push(format!(
+                "something removed {files} from {id} ({path}); the chunks {outcome}"
+            ));
         }
         if stats.damaged > 0 {
             notes.push(format!("{id} ({path}) holds {} damaged chunks", stats.damaged));
@@ -493,7 +537,9 @@ impl<D: Disk> Writer<D> {
                     }
                 }
                 WriterJob::Deletes(deletes, answers) => {
-                    for (answer, outcome) in answers.into_iter().zip(self.delete_unneeded(&mut engine, &deletes)) {
+                    for (answer, outcome) in
+                        answers.into_iter().zip(self.delete_unneeded(&mut engine, &deletes))
+                    {
                         let _ = answer.send(outcome);
                     }
                 }
@@ -517,7 +563,8 @@ impl<D: Disk> Writer<D> {
     fn rescue_removed_files(&self, engine: &mut Engine<D>) {
         let _call = self.calls.begin();
         while let Some((superblock, is_saved)) = engine.rescue_removed_file() {
-            if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost }.fetch_add(1, Relaxed);
+            if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost }
+                .fetch_add(1, Relaxed);
             tracing::error!(dir = %self.id, superblock, is_saved, "a chunk file was removed under the running node");
         }
     }
@@ -541,10 +588,19 @@ impl<D: Disk> Writer<D> {
         let mut outcomes = engine.write_batch(&ops).into_iter();
         drop(call);
         drop(in_flight);
-        let deleted =
-            |outcome| if outcome == WriteOutcome::Absent { DeleteOutcome::Absent } else { DeleteOutcome::Dropped };
+        let deleted = |outcome| {
+            if outcome == WriteOutcome::Absent {
+                DeleteOutcome::Absent
+            } else {
+                DeleteOutcome::Dropped
+            }
+        };
         let answer = |is_valid| {
-            if is_valid { outcomes.next().map(|made| made.map(deleted)) } else { Some(Ok(DeleteOutcome::Outdated)) }
+            if is_valid {
+                outcomes.next().map(|made| made.map(deleted))
+            } else {
+                Some(Ok(DeleteOutcome::Outdated))
+            }
         };
         is_valid.into_iter().filter_map(answer).collect()
     }

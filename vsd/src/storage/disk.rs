@@ -128,7 +128,11 @@ impl LocalDir {
     /// and a failed fsync for a bad one.
     fn writable(&self) -> OpenOptions {
         let mut options = OpenOptions::new();
-        options.read(true).write(true).custom_flags(if self.quirks.reports_full_late { libc::O_DSYNC } else { 0 });
+        options.read(true).write(true).custom_flags(if self.quirks.reports_full_late {
+            libc::O_DSYNC
+        } else {
+            0
+        });
         options
     }
 
@@ -159,7 +163,8 @@ impl Disk for LocalDir {
     type File = File;
 
     fn list(&self) -> io::Result<Vec<String>> {
-        let names = fs::read_dir(self.at("")?)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
+        let names = fs::read_dir(self.at("")?)?
+            .map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
         names.collect()
     }
 
@@ -236,7 +241,12 @@ impl Disk for LocalDir {
     }
 
     fn drop_cache(&self, file: &File, offset: u64, bytes: u64) -> io::Result<()> {
-        Ok(posix_fadvise(file, signed(offset)?, signed(bytes)?, PosixFadviseAdvice::POSIX_FADV_DONTNEED)?)
+        Ok(posix_fadvise(
+            file,
+            signed(offset)?,
+            signed(bytes)?,
+            PosixFadviseAdvice::POSIX_FADV_DONTNEED,
+        )?)
     }
 
     fn keeps_punched_space(&self) -> bool {
@@ -253,7 +263,10 @@ impl Disk for LocalDir {
         let stat = fstatvfs(self.directory()?)?;
         let used = stat.blocks().saturating_sub(stat.blocks_free());
         let bytes = |blocks: u64| blocks * stat.fragment_size();
-        Ok(DiskSpace { total: bytes(used + stat.blocks_available()), free: bytes(stat.blocks_available()) })
+        Ok(DiskSpace {
+            total: bytes(used + stat.blocks_available()),
+            free: bytes(stat.blocks_available()),
+        })
     }
 }
 
@@ -287,8 +300,15 @@ impl Disk for ReadOnlyDisk {
 
     /// Anything may have a superblock's name: a pipe must not be waited for.
     fn open(&self, name: &str) -> io::Result<File> {
-        let file = OpenOptions::new().read(true).custom_flags(libc::O_NONBLOCK).open(self.path.join(name))?;
-        if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("it is not a file")) }
+        let file = OpenOptions::new()
+            .read(true)
+            .custom_flags(libc::O_NONBLOCK)
+            .open(self.path.join(name))?;
+        if file.metadata()?.is_file() {
+            Ok(file)
+        } else {
+            Err(io::Error::other("it is not a file"))
+        }
     }
 
     fn remove(&self, _: &str) -> io::Result<()> {
@@ -351,7 +371,8 @@ mod tests {
     fn quirks_change_how_files_are_written_and_counted() {
         let folder = tempfile::tempdir().expect("a folder");
         for has in [false, true] {
-            let quirks = Quirks { keeps_punched_space: has, fakes_allocation: has, reports_full_late: has };
+            let quirks =
+                Quirks { keeps_punched_space: has, fakes_allocation: has, reports_full_late: has };
             let disk = LocalDir { quirks, ..LocalDir::new(folder.path(), None) };
             let file = disk.create(&has.to_string()).expect("created");
             assert_eq!(fcntl(&file, FcntlArg::F_GETFL).expect("open") & libc::O_DSYNC != 0, has);

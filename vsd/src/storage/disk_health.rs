@@ -87,7 +87,11 @@ impl LossDetector {
 
     /// How long after a sample an unreadable directory is sampled again.
     fn sample_interval(&self, sampling: &SampleState) -> Duration {
-        sampling.sampled_at.duration_since(sampling.since).max(SAMPLE_INTERVAL_MIN).min(self.silence_max)
+        sampling
+            .sampled_at
+            .duration_since(sampling.since)
+            .max(SAMPLE_INTERVAL_MIN)
+            .min(self.silence_max)
     }
 }
 

@@ -41,7 +41,10 @@ impl SharedGcFence {
     }
 
     /// Begins those deletes whose decision still holds, and returns which these are.
-    pub(crate) fn begin_deletes(&self, decisions: &[DeleteDecision]) -> (ActiveDeletes<'_>, Vec<bool>) {
+    pub(crate) fn begin_deletes(
+        &self,
+        decisions: &[DeleteDecision],
+    ) -> (ActiveDeletes<'_>, Vec<bool>) {
         let (batch, hold) = self.lock().begin_deletes(decisions);
         (ActiveDeletes { of: self, batch }, hold)
     }

@@ -64,12 +64,9 @@ struct Api {
 pub(crate) fn router(store: Arc<ChunkStore>, node: NodeId) -> Router {
     let put_memory = Arc::new(Semaphore::new(PUT_BYTES_MAX));
     let get_memory = Arc::new(Semaphore::new(GET_BYTES_MAX));
-    Router::new().route("/chunk/{asset}/{hash}", get(get_chunk).head(head_chunk).put(put_chunk)).with_state(Api {
-        node,
-        store,
-        put_memory,
-        get_memory,
-    })
+    Router::new()
+        .route("/chunk/{asset}/{hash}", get(get_chunk).head(head_chunk).put(put_chunk))
+        .with_state(Api { node, store, put_memory, get_memory })
 }
 
 /// Why a request failed: the status, and a line for people.
@@ -104,14 +101,14 @@ async fn put_chunk(
     let _share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
     let bytes = read_body(body).await?;
     let verified = tokio::task::spawn_blocking(move || VerifiedChunk::verify(bytes, hash)).await;
-    let chunk = verified.map_err(|ended| HttpError::new(StatusCode::SERVICE_UNAVAILABLE, ended.to_string()))?.map_err(
-        |error| match error {
+    let chunk = verified
+        .map_err(|ended| HttpError::new(StatusCode::SERVICE_UNAVAILABLE, ended.to_string()))?
+        .map_err(|error| match error {
             InvalidChunk::TooLong => too_long(),
             InvalidChunk::Empty | InvalidChunk::Mismatch { .. } => {
                 HttpError::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
             }
-        },
-    )?;
+        })?;
     if let Some(index) = index {
         api.store.record_sender_index(asset, index);
     }
@@ -130,7 +127,11 @@ async fn put_chunk(
     }
 }
 
-async fn get_chunk(State(api): State<Api>, Path(name): ChunkPath, headers: HeaderMap) -> Result<Response, HttpError> {
+async fn get_chunk(
+    State(api): State<Api>,
+    Path(name): ChunkPath,
+    headers: HeaderMap,
+) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
     if matches_etag(&headers, hash) && api.store.chunk_bytes(asset, hash).is_some() {
         return Ok(chunk_response(StatusCode::NOT_MODIFIED, hash, Body::empty()));
@@ -151,8 +152,9 @@ async fn get_chunk(State(api): State<Api>, Path(name): ChunkPath, headers: Heade
     let share = reserve_memory(&api.get_memory, reading.bytes() as usize).await?;
     let bytes = reading.read().await.map_err(unreadable)?;
     let length = bytes.len();
-    let body =
-        |range: Range<usize>| Body::from(Bytes::from_owner(OutgoingBytes { bytes: bytes.slice(range), _share: share }));
+    let body = |range: Range<usize>| {
+        Body::from(Bytes::from_owner(OutgoingBytes { bytes: bytes.slice(range), _share: share }))
+    };
     Ok(match requested_range(&headers, hash, length) {
         RequestedRange::All => chunk_response(StatusCode::OK, hash, body(0..length)),
         RequestedRange::Part(range) => {
@@ -161,14 +163,21 @@ async fn get_chunk(State(api): State<Api>, Path(name): ChunkPath, headers: Heade
             ([(header::CONTENT_RANGE, content_range)], response).into_response()
         }
         RequestedRange::Unsatisfiable => {
-            let refusal = HttpError::new(StatusCode::RANGE_NOT_SATISFIABLE, "no byte of the chunk is in the range");
+            let refusal = HttpError::new(
+                StatusCode::RANGE_NOT_SATISFIABLE,
+                "no byte of the chunk is in the range",
+            );
             ([(header::CONTENT_RANGE, format!("bytes */{length}"))], refusal).into_response()
         }
     })
 }
 
 /// Answered from the index, without reading the disk.
-async fn head_chunk(State(api): State<Api>, Path(name): ChunkPath, headers: HeaderMap) -> Result<Response, HttpError> {
+async fn head_chunk(
+    State(api): State<Api>,
+    Path(name): ChunkPath,
+    headers: HeaderMap,
+) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
     let length = api.store.chunk_bytes(asset, hash).ok_or_else(not_found)?;
     if matches_etag(&headers, hash) {
@@ -205,16 +214,20 @@ fn parse_chunk_path((asset, hash): &(String, String)) -> Result<(AssetId, ChunkH
     let asset = asset.parse().ok().filter(|_| digits).map(AssetId);
     let name = asset.zip(hash.parse().ok());
     name.ok_or_else(|| {
-        HttpError::new(StatusCode::BAD_REQUEST, "a chunk is /chunk/{asset number}/{sha256 in hexadecimal}")
+        HttpError::new(
+            StatusCode::BAD_REQUEST,
+            "a chunk is /chunk/{asset number}/{sha256 in hexadecimal}",
+        )
     })
 }
 
 /// A caller that counts replicas by node must not be answered by another node that has the address now.
 fn check_node(headers: &HeaderMap, own: NodeId) -> Result<(), HttpError> {
     match parse_number(headers, NODE_HEADER)? {
-        Some(other) if other != own.0 => {
-            Err(HttpError::new(StatusCode::MISDIRECTED_REQUEST, format!("this is {own}, not {}", NodeId(other))))
-        }
+        Some(other) if other != own.0 => Err(HttpError::new(
+            StatusCode::MISDIRECTED_REQUEST,
+            format!("this is {own}, not {}", NodeId(other)),
+        )),
         _ => Ok(()),
     }
 }
@@ -222,19 +235,27 @@ fn check_node(headers: &HeaderMap, own: NodeId) -> Result<(), HttpError> {
 fn parse_number(headers: &HeaderMap, name: &str) -> Result<Option<u64>, HttpError> {
     let Some(number) = headers.get(name) else { return Ok(None) };
     let parsed = number.to_str().ok().and_then(|text| text.parse().ok());
-    parsed.map(Some).ok_or_else(|| HttpError::new(StatusCode::BAD_REQUEST, format!("{name} is not a number")))
+    parsed
+        .map(Some)
+        .ok_or_else(|| HttpError::new(StatusCode::BAD_REQUEST, format!("{name} is not a number")))
 }
 
 /// How much memory the body may take: its length if known, or that of the longest chunk.
 fn expected_bytes(body: &Body) -> Result<usize, HttpError> {
     match body.size_hint().exact() {
-        Some(bytes) => usize::try_from(bytes).ok().filter(|&bytes| bytes <= CHUNK_BYTES_MAX).ok_or_else(too_long),
+        Some(bytes) => usize::try_from(bytes)
+            .ok()
+            .filter(|&bytes| bytes <= CHUNK_BYTES_MAX)
+            .ok_or_else(too_long),
         None => Ok(CHUNK_BYTES_MAX),
     }
 }
 
 /// Waits for a share of a memory budget, which is released when dropped.
-async fn reserve_memory(memory: &Arc<Semaphore>, bytes: usize) -> Result<OwnedSemaphorePermit, HttpError> {
+async fn reserve_memory(
+    memory: &Arc<Semaphore>,
+    bytes: usize,
+) -> Result<OwnedSemaphorePermit, HttpError> {
     let permits = u32::try_from(bytes).map_err(|_| too_long())?;
     let acquired = timeout(MEMORY_WAIT, Arc::clone(memory).acquire_many_owned(permits)).await;
     let busy = || HttpError::new(StatusCode::SERVICE_UNAVAILABLE, "too many requests for chunks");
@@ -247,9 +268,11 @@ async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
     let mut bytes = BytesMut::with_capacity(expected_bytes(&body)?);
     loop {
         let frame = timeout_at(deadline, body.frame()).await;
-        let frame = frame.map_err(|_| HttpError::new(StatusCode::REQUEST_TIMEOUT, "the body took too long"))?;
+        let frame = frame
+            .map_err(|_| HttpError::new(StatusCode::REQUEST_TIMEOUT, "the body took too long"))?;
         let Some(frame) = frame else { return Ok(bytes.freeze()) };
-        let frame = frame.map_err(|error| HttpError::new(StatusCode::BAD_REQUEST, error.to_string()))?;
+        let frame =
+            frame.map_err(|error| HttpError::new(StatusCode::BAD_REQUEST, error.to_string()))?;
         let Ok(data) = frame.into_data() else { continue };
         if bytes.len() + data.len() > CHUNK_BYTES_MAX {
             return Err(too_long());
@@ -260,7 +283,9 @@ async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
 
 /// Whether the caller has the chunk already. The ETag is the hash, so a version that it has is this one.
 fn matches_etag(headers: &HeaderMap, hash: ChunkHash) -> bool {
-    let Some(tags) = headers.get(header::IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()) else { return false };
+    let Some(tags) = headers.get(header::IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()) else {
+        return false;
+    };
     tags.split(',').any(|tag| tag.trim() == "*" || is_tag(tag, hash))
 }
 
@@ -269,7 +294,11 @@ fn is_tag(tag: &str, hash: ChunkHash) -> bool {
     tag.strip_prefix("W/").unwrap_or(tag) == format!("\"{hash}\"")
 }
 
-pub(crate) fn requested_range(headers: &HeaderMap, hash: ChunkHash, length: usize) -> RequestedRange {
+pub(crate) fn requested_range(
+    headers: &HeaderMap,
+    hash: ChunkHash,
+    length: usize,
+) -> RequestedRange {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     match (text(header::RANGE), text(header::IF_RANGE)) {
         (Some(range), None) => parse_range(range, length),
@@ -283,7 +312,10 @@ fn not_found() -> HttpError {
 }
 
 fn too_long() -> HttpError {
-    HttpError::new(StatusCode::PAYLOAD_TOO_LARGE, format!("a chunk has at most {CHUNK_BYTES_MAX} bytes"))
+    HttpError::new(
+        StatusCode::PAYLOAD_TOO_LARGE,
+        format!("a chunk has at most {CHUNK_BYTES_MAX} bytes"),
+    )
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -296,7 +328,8 @@ pub(crate) enum RequestedRange {
 
 /// Parses a `Range` header for a chunk of `length` bytes. Invalid headers and several ranges are ignored, as the RFC says.
 pub(crate) fn parse_range(header: &str, length: usize) -> RequestedRange {
-    let Some((first, last)) = header.trim().strip_prefix("bytes=").and_then(|range| range.trim().split_once('-'))
+    let Some((first, last)) =
+        header.trim().strip_prefix("bytes=").and_then(|range| range.trim().split_once('-'))
     else {
         return RequestedRange::All;
     };
@@ -338,9 +371,17 @@ mod tests {
 
     #[test]
     fn invalid_ranges_are_ignored() {
-        for header in
-            ["", "bytes", "bytes=", "bytes=-", "bytes=5-2", "bytes=0-1,3-4", "bytes=+1-2", "items=0-1", "bytes=a-b"]
-        {
+        for header in [
+            "",
+            "bytes",
+            "bytes=",
+            "bytes=-",
+            "bytes=5-2",
+            "bytes=0-1,3-4",
+            "bytes=+1-2",
+            "items=0-1",
+            "bytes=a-b",
+        ] {
             assert_eq!(parse_range(header, 10), RequestedRange::All, "{header}");
         }
     }

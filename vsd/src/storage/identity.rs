@@ -77,7 +77,9 @@ pub(crate) enum ClaimError {
     OtherNode { node: NodeId, cluster: ClusterId },
     #[error("it has files in it and no {IDENTITY} that says whose they are; nothing was changed")]
     Foreign,
-    #[error("its {IDENTITY} was written by a newer vsd (format {0}, this one reads {FORMAT}); nothing was changed")]
+    #[error(
+        "its {IDENTITY} was written by a newer vsd (format {0}, this one reads {FORMAT}); nothing was changed"
+    )]
     Newer(u32),
     #[error("its {file} is damaged: {why}")]
     Damaged { file: &'static str, why: String },
@@ -115,10 +117,13 @@ impl DirOwner<'_> {
     /// directory, which is created if it never existed.
     pub(crate) fn claim(&self, path: &Path, is_default: bool) -> Result<ClaimedDir, ClaimError> {
         let path = &std::path::absolute(path)?;
-        let was_here = self.known.iter().filter(|dir| Path::new(&dir.path) == path).map(|dir| dir.id).max();
+        let was_here =
+            self.known.iter().filter(|dir| Path::new(&dir.path) == path).map(|dir| dir.id).max();
         if !path.is_dir() {
             match was_here {
-                Some(dir) => return Err(ClaimError::Missing { dir, there: false, path: path.clone() }),
+                Some(dir) => {
+                    return Err(ClaimError::Missing { dir, there: false, path: path.clone() });
+                }
                 None if is_default => create_dir_synced(path)?,
                 None => return Err(ClaimError::Absent(path.clone())),
             }
@@ -136,7 +141,10 @@ impl DirOwner<'_> {
                 identity
             }
             Some(identity) if (identity.cluster, identity.node) != (self.cluster, self.node) => {
-                return Err(ClaimError::OtherNode { node: identity.node, cluster: identity.cluster });
+                return Err(ClaimError::OtherNode {
+                    node: identity.node,
+                    cluster: identity.cluster,
+                });
             }
             Some(identity) => identity,
             None => self.initialize(path, was_here)?,
@@ -149,7 +157,8 @@ impl DirOwner<'_> {
 
     /// Gives an empty directory its key.
     fn initialize(&self, path: &Path, was_here: Option<DirId>) -> Result<DirIdentity, ClaimError> {
-        let names: Vec<_> = fs::read_dir(path)?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<_>>()?;
+        let names: Vec<_> =
+            fs::read_dir(path)?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<_>>()?;
         if names.iter().any(|name| !IGNORED_FILES.iter().any(|allowed| name == allowed)) {
             return Err(ClaimError::Foreign);
         }
@@ -159,7 +168,8 @@ impl DirOwner<'_> {
             return Err(ClaimError::Missing { dir, there: true, path: path.to_owned() });
         }
         let key = uuid::Builder::from_random_bytes(rand::random()).into_uuid();
-        let identity = DirIdentity { format: FORMAT, cluster: self.cluster, node: self.node, key, dir: None };
+        let identity =
+            DirIdentity { format: FORMAT, cluster: self.cluster, node: self.node, key, dir: None };
         identity.write(path)?;
         remove_file_if_exists(path, IS_NEW)?;
         Ok(identity)
@@ -230,17 +240,21 @@ impl ClaimedDir {
 
 /// Locks a directory itself.
 pub(crate) fn flock_dir(path: &Path) -> Result<Flock<File>, ClaimError> {
-    Flock::lock(File::open(path)?, FlockArg::LockExclusiveNonblock).map_err(|(_, error)| match error {
-        Errno::EWOULDBLOCK => ClaimError::InUse,
-        error => io::Error::from(error).into(),
-    })
+    Flock::lock(File::open(path)?, FlockArg::LockExclusiveNonblock).map_err(
+        |(_, error)| match error {
+            Errno::EWOULDBLOCK => ClaimError::InUse,
+            error => io::Error::from(error).into(),
+        },
+    )
 }
 
 fn read<T: DeserializeOwned>(path: &Path, file: &'static str) -> Result<Option<T>, ClaimError> {
     match fs::read_to_string(path.join(file)) {
         Ok(text) => {
             let parsed = toml::from_str(&text);
-            parsed.map(Some).map_err(|error| ClaimError::Damaged { file, why: error.message().to_owned() })
+            parsed
+                .map(Some)
+                .map_err(|error| ClaimError::Damaged { file, why: error.message().to_owned() })
         }
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(error.into()),
@@ -260,7 +274,8 @@ pub(crate) fn write_secret(dir: &Path, file: &str, text: &str) -> io::Result<()>
 
 fn write_with_mode(dir: &Path, file: &str, text: &str, mode: u32) -> io::Result<()> {
     let new = dir.join(format!("{file}.new"));
-    let mut written = File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
+    let mut written =
+        File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
     written.write_all(text.as_bytes())?;
     written.sync_all()?;
     fs::rename(&new, dir.join(file))?;
@@ -270,7 +285,8 @@ fn write_with_mode(dir: &Path, file: &str, text: &str, mode: u32) -> io::Result<
 /// Creates a directory durably.
 pub(crate) fn create_dir_synced(path: &Path) -> io::Result<()> {
     fs::create_dir_all(path)?;
-    let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let parent =
+        path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     File::open(parent)?.sync_all()
 }
 

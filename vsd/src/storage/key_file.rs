@@ -18,8 +18,10 @@ use crate::config::StorageConfig;
 const CREDENTIAL: &str = "storage-key";
 
 pub(crate) fn key_file(storage: &StorageConfig) -> Option<PathBuf> {
-    let credential =
-        || Some(Path::new(&std::env::var_os("CREDENTIALS_DIRECTORY")?).join(CREDENTIAL)).filter(|file| file.exists());
+    let credential = || {
+        Some(Path::new(&std::env::var_os("CREDENTIALS_DIRECTORY")?).join(CREDENTIAL))
+            .filter(|file| file.exists())
+    };
     Some(storage.key_file.clone()).filter(|file| !file.as_os_str().is_empty()).or_else(credential)
 }
 
@@ -39,17 +41,27 @@ pub(crate) fn keys_of_dir(storage: &StorageConfig, keys: &KeyRing, dir: &Path) -
 /// The text of the file, and its keys. No error quotes it.
 pub(crate) fn read_keys(file: &Path) -> Result<(String, KeyRing), Failure> {
     let refused = |why: String| {
-        Failure::new(ErrorCode::Config, format!("cannot use the key file {}", file.display())).because(why).hint(
-            format!("restore it from your copy; if nothing is encrypted yet: `vsd new-key {}`", shell_quote_path(file)),
-        )
+        Failure::new(ErrorCode::Config, format!("cannot use the key file {}", file.display()))
+            .because(why)
+            .hint(format!(
+                "restore it from your copy; if nothing is encrypted yet: `vsd new-key {}`",
+                shell_quote_path(file)
+            ))
     };
     let text = fs::read_to_string(file).map_err(|error| refused(error.to_string()))?;
-    let lines =
-        text.trim_start_matches('\u{feff}').lines().map(|line| line.split('#').next().unwrap_or_default().trim());
+    let lines = text
+        .trim_start_matches('\u{feff}')
+        .lines()
+        .map(|line| line.split('#').next().unwrap_or_default().trim());
     let key = |(line, nth): (&str, usize)| match line.to_ascii_lowercase().parse() {
         Ok(Hash(secret)) => Ok(StorageKey::new(&secret)),
         Err(_) => Err(refused(format!("line {nth} is not 64 hexadecimal digits"))),
     };
-    let keys: Vec<_> = lines.zip(1..).filter(|(line, _)| !line.is_empty()).map(key).collect::<Result<_, _>>()?;
-    if keys.is_empty() { Err(refused("it has no key".to_owned())) } else { Ok((text, KeyRing::new(keys))) }
+    let keys: Vec<_> =
+        lines.zip(1..).filter(|(line, _)| !line.is_empty()).map(key).collect::<Result<_, _>>()?;
+    if keys.is_empty() {
+        Err(refused("it has no key".to_owned()))
+    } else {
+        Ok((text, KeyRing::new(keys)))
+    }
 }

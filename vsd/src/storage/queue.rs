@@ -9,7 +9,9 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_core::limit::CHUNK_BYTES_MAX;
 use vsd_core::{
     gc::fence::DeleteDecision,
-    storage::{BATCH_BYTES_MAX, ChunkKey, Compaction, Disk, RetireError, WriteError, WriteOp, WriteOutcome},
+    storage::{
+        BATCH_BYTES_MAX, ChunkKey, Compaction, Disk, RetireError, WriteError, WriteOp, WriteOutcome,
+    },
 };
 
 use super::gc_fence::SharedGcFence;
@@ -98,8 +100,16 @@ pub(crate) struct WriteQueue<D: Disk> {
 
 impl<D: Disk> WriteQueue<D> {
     pub(crate) fn new() -> Arc<Self> {
-        let waiting = Mutex::new(QueueState { requests: VecDeque::new(), closed: false, needs_rescue: false });
-        Arc::new(Self { waiting, arrived: Condvar::new(), slots: Arc::new(Semaphore::new(QUEUE_MAX)) })
+        let waiting = Mutex::new(QueueState {
+            requests: VecDeque::new(),
+            closed: false,
+            needs_rescue: false,
+        });
+        Arc::new(Self {
+            waiting,
+            arrived: Condvar::new(),
+            slots: Arc::new(Semaphore::new(QUEUE_MAX)),
+        })
     }
 
     /// Queues a request once there is a place for it.
@@ -147,13 +157,19 @@ impl<D: Disk> WriteQueue<D> {
             }
             waiting.requests.retain(|(request, _)| !request.is_abandoned());
             match waiting.requests.pop_front() {
-                Some((WriteRequest::Retire(emptied, answer), _)) => return Some(WriterJob::Retire(emptied, answer)),
-                Some((WriteRequest::Write(op, answer), _)) => return Some(waiting.group(op, answer)),
+                Some((WriteRequest::Retire(emptied, answer), _)) => {
+                    return Some(WriterJob::Retire(emptied, answer));
+                }
+                Some((WriteRequest::Write(op, answer), _)) => {
+                    return Some(waiting.group(op, answer));
+                }
                 Some((WriteRequest::DeleteUnneeded(unneeded, answer), _)) => {
                     return Some(waiting.deletes(unneeded, answer));
                 }
                 None if waiting.closed => return None,
-                None => waiting = self.arrived.wait(waiting).unwrap_or_else(PoisonError::into_inner),
+                None => {
+                    waiting = self.arrived.wait(waiting).unwrap_or_else(PoisonError::into_inner)
+                }
             }
         }
     }
@@ -172,7 +188,9 @@ impl<D: Disk> QueueState<D> {
         while bytes + CHUNK_BYTES_MAX <= BATCH_BYTES_MAX
             && let Some((WriteRequest::Write(..), _)) = self.requests.front()
         {
-            let Some((WriteRequest::Write(op, answer), _)) = self.requests.pop_front() else { break };
+            let Some((WriteRequest::Write(op, answer), _)) = self.requests.pop_front() else {
+                break;
+            };
             bytes += op.payload_bytes();
             ops.push(op);
             answers.push(answer);
@@ -181,10 +199,18 @@ impl<D: Disk> QueueState<D> {
     }
 
     /// The first delete and all right behind it.
-    fn deletes(&mut self, first: UnneededChunk, answer: ReplySender<DeleteOutcome>) -> WriterJob<D> {
+    fn deletes(
+        &mut self,
+        first: UnneededChunk,
+        answer: ReplySender<DeleteOutcome>,
+    ) -> WriterJob<D> {
         let (mut deletes, mut answers) = (vec![first], vec![answer]);
         while let Some((WriteRequest::DeleteUnneeded(..), _)) = self.requests.front() {
-            let Some((WriteRequest::DeleteUnneeded(unneeded, answer), _)) = self.requests.pop_front() else { break };
+            let Some((WriteRequest::DeleteUnneeded(unneeded, answer), _)) =
+                self.requests.pop_front()
+            else {
+                break;
+            };
             deletes.push(unneeded);
             answers.push(answer);
         }

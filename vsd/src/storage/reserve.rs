@@ -63,7 +63,11 @@ impl MetaReserve {
     pub(crate) fn open(meta: &Path) -> Self {
         let path = meta.join("reserve");
         let held_bytes = disk_bytes(&path);
-        let reserve = Self { path, held_bytes: AtomicU64::new(held_bytes), metadata_bytes: AtomicU64::new(0) };
+        let reserve = Self {
+            path,
+            held_bytes: AtomicU64::new(held_bytes),
+            metadata_bytes: AtomicU64::new(0),
+        };
         reserve.adjust();
         reserve
     }
@@ -101,14 +105,23 @@ impl MetaReserve {
         let Some(folder) = self.path.parent() else { return };
         let Ok(stat) = statvfs(folder) else { return };
         let bytes = |blocks: u64| blocks * stat.fragment_size();
-        match next_action(bytes(stat.blocks()), bytes(stat.blocks_available()), self.held_bytes.load(Relaxed) > 0) {
+        match next_action(
+            bytes(stat.blocks()),
+            bytes(stat.blocks_available()),
+            self.held_bytes.load(Relaxed) > 0,
+        ) {
             ReserveAction::Nothing => {}
             ReserveAction::Release => match fs::remove_file(&self.path) {
                 Ok(()) => {
                     let bytes = self.held_bytes.swap(0, Relaxed);
-                    tracing::error!(bytes, "disk full: the metadata now uses its reserve; free some space");
+                    tracing::error!(
+                        bytes,
+                        "disk full: the metadata now uses its reserve; free some space"
+                    );
                 }
-                Err(error) => tracing::error!(%error, "the disk is full, and the reserve cannot be released"),
+                Err(error) => {
+                    tracing::error!(%error, "the disk is full, and the reserve cannot be released")
+                }
             },
             ReserveAction::Allocate => match allocate(&self.path) {
                 Ok(()) => {

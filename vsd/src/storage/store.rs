@@ -31,7 +31,8 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::storage::{
-    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, VerifiedChunk, WriteError, WriteOp, WriteOutcome,
+    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, VerifiedChunk, WriteError, WriteOp,
+    WriteOutcome,
     directories::{DirCandidate, WritePreference, rank_dirs, replica_state},
 };
 
@@ -118,7 +119,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Stores a chunk; durable when this returns.
-    pub(crate) async fn put(&self, asset: AssetId, chunk: VerifiedChunk) -> Result<WriteOutcome, WriteError> {
+    pub(crate) async fn put(
+        &self,
+        asset: AssetId,
+        chunk: VerifiedChunk,
+    ) -> Result<WriteOutcome, WriteError> {
         let put = Put { asset, chunk };
         let mut order = self.put_candidates(&put.key());
         order.retain(|dir| !dir.is_lost());
@@ -146,7 +151,10 @@ impl<D: Disk + 'static> ChunkStore<D> {
             }
         }
         let refusal = || {
-            self.stats().into_iter().find_map(|(_, stats)| stats.read_only_reason).unwrap_or(ReadOnlyReason::Stopped)
+            self.stats()
+                .into_iter()
+                .find_map(|(_, stats)| stats.read_only_reason)
+                .unwrap_or(ReadOnlyReason::Stopped)
         };
         Err(failure.unwrap_or_else(|| WriteError::ReadOnly(refusal())))
     }
@@ -155,7 +163,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     fn put_candidates(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
         let candidate = |dir: &Directory<D>| {
             let (preference, capacity_bytes) = dir.write_preference();
-            let holds = preference != WritePreference::Slow && dir.reader().chunk_bytes(key).is_some();
+            let holds =
+                preference != WritePreference::Slow && dir.reader().chunk_bytes(key).is_some();
             DirCandidate {
                 dir: dir.id(),
                 preference: if holds { WritePreference::HasChunk } else { preference },
@@ -185,7 +194,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of their asset was recorded.
     /// Durable when this returns. Failures are counted.
     pub(crate) async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
-        let copies = keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
+        let copies =
+            keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
         let answers = join_all(copies.map(|(dir, key)| async move {
             let bytes = dir.reader().chunk_bytes(&key).unwrap_or(0);
             let unneeded = UnneededChunk { key, decided_at, guard: Arc::clone(&self.gc_fence) };
@@ -212,9 +222,12 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// The directories that have a chunk: those with a good copy and a fast disk first.
     pub(crate) fn dirs_with(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
-        let mut holders: Vec<_> = self.dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).collect();
+        let mut holders: Vec<_> =
+            self.dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).collect();
         if holders.len() > 1 {
-            holders.sort_by_key(|dir| (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow()));
+            holders.sort_by_key(|dir| {
+                (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow())
+            });
         }
         holders
     }
@@ -247,12 +260,20 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
     #[cfg(test)]
-    pub(crate) async fn get(&self, asset: AssetId, hash: ChunkHash) -> Result<Bytes, ChunkReadError> {
+    pub(crate) async fn get(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> Result<Bytes, ChunkReadError> {
         self.begin_read(asset, hash).await?.read().await
     }
 
     /// Reads every copy of a chunk from the device and checks it; returns the length in bytes.
-    pub(crate) async fn check_all_copies(&self, asset: AssetId, hash: ChunkHash) -> Result<u32, ChunkReadError> {
+    pub(crate) async fn check_all_copies(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> Result<u32, ChunkReadError> {
         let key = ChunkKey { hash, asset };
         let mut outcome = Err(ChunkReadError::NotFound);
         for dir in self.dirs_with(&key) {
@@ -269,7 +290,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// The status of a chunk as far as it is known without reading it.
     pub(crate) fn known_status(&self, key: &ChunkKey) -> ReplicaState {
         let holders = self.dirs_with(key);
-        let is_bad = |dir: &Directory<D>| dir.reader().is_known_damaged(key) || dir.reader().is_suspect(key);
+        let is_bad =
+            |dir: &Directory<D>| dir.reader().is_known_damaged(key) || dir.reader().is_suspect(key);
         let is_good = |dir: &&Directory<D>| !dir.is_lost() && !is_bad(dir);
         match holders.iter().any(is_good) {
             true => ReplicaState::Stored,
@@ -309,14 +331,21 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Up to `max` keys after `after` whose hash begins with a number in `leading`, in order, each once.
-    pub(crate) fn list(&self, leading: &RangeInclusive<u64>, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
-        let all: BTreeSet<_> = self.dirs.iter().flat_map(|dir| dir.reader().list(leading, after, max)).collect();
+    pub(crate) fn list(
+        &self,
+        leading: &RangeInclusive<u64>,
+        after: Option<ChunkKey>,
+        max: usize,
+    ) -> Vec<ChunkKey> {
+        let all: BTreeSet<_> =
+            self.dirs.iter().flat_map(|dir| dir.reader().list(leading, after, max)).collect();
         all.into_iter().take(max).collect()
     }
 
     /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in order, each once.
     pub(crate) fn damaged(&self, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
-        let all: BTreeSet<_> = self.dirs.iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
+        let all: BTreeSet<_> =
+            self.dirs.iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
         all.into_iter().take(max).collect()
     }
 
@@ -339,7 +368,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Total and free bytes of all disks. Directories on the same disk count once; a read-only one has nothing free.
     pub(crate) fn space(&self) -> (u64, u64) {
         let mut disks = BTreeSet::new();
-        let own = self.dirs.iter().filter(|dir| dir.device().is_none_or(|device| disks.insert(device)));
+        let own =
+            self.dirs.iter().filter(|dir| dir.device().is_none_or(|device| disks.insert(device)));
         let usable = own.filter_map(|dir| dir.health().usable_space());
         usable.fold((0, 0), |(total, free), usable| (total + usable.total, free + usable.free))
     }
@@ -357,7 +387,9 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Whether a directory is on the file system of `path`; true if that cannot be told.
     pub(crate) fn shares_disk(&self, path: &Path) -> bool {
         let device = fs::metadata(path).ok().map(|metadata| metadata.dev());
-        self.dirs.iter().any(|dir| device.is_none() || dir.device().is_none() || dir.device() == device)
+        self.dirs
+            .iter()
+            .any(|dir| device.is_none() || dir.device().is_none() || dir.device() == device)
     }
 
     /// Directories whose fsync failed, and why.
@@ -372,13 +404,19 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Ok if chunks can be stored; with warnings in any case.
     pub(crate) fn ready(&self) -> Result<Vec<String>, Vec<String>> {
         let notes = self.warnings();
-        if self.stats().iter().any(|(_, stats)| stats.read_only_reason.is_none()) { Ok(notes) } else { Err(notes) }
+        if self.stats().iter().any(|(_, stats)| stats.read_only_reason.is_none()) {
+            Ok(notes)
+        } else {
+            Err(notes)
+        }
     }
 
     /// Warnings for an operator.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let unusable =
-            self.unusable.iter().map(|unusable| format!("{} is not in use: {}", unusable.path.display(), unusable.why));
+        let unusable = self
+            .unusable
+            .iter()
+            .map(|unusable| format!("{} is not in use: {}", unusable.path.display(), unusable.why));
         unusable.chain(self.dirs.iter().flat_map(Directory::warnings)).collect()
     }
 }
@@ -391,7 +429,8 @@ impl<D: Disk> ChunkStore<D> {
                 scope.spawn(|| dir.shutdown());
             }
         });
-        let monitors = std::mem::take(&mut *self.monitors.lock().unwrap_or_else(PoisonError::into_inner));
+        let monitors =
+            std::mem::take(&mut *self.monitors.lock().unwrap_or_else(PoisonError::into_inner));
         let (stops, monitors): (Vec<_>, Vec<_>) = monitors.into_iter().unzip();
         drop(stops);
         monitors.into_iter().for_each(|monitor| drop(monitor.join()));

@@ -33,14 +33,17 @@ fn config() -> EngineConfig {
 }
 
 fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
-    let dir = Directory::open(RealDisk::new(path, None), path, config, DirLimits::new(85)).expect("opens");
+    let dir = Directory::open(RealDisk::new(path, None), path, config, DirLimits::new(85))
+        .expect("opens");
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
     let scraped = Arc::clone(&store);
     let ready = Arc::new(|| Err(vec!["still joining".to_owned()]));
     let probes = Probes {
         problems: Arc::new(|| Box::pin(std::future::ready(Ok(Vec::new())))),
         ready,
-        metrics: Arc::new(move || Box::pin(std::future::ready(Metrics::of(|to| scraped.metrics(to))))),
+        metrics: Arc::new(move || {
+            Box::pin(std::future::ready(Metrics::of(|to| scraped.metrics(to))))
+        }),
     };
     (Arc::clone(&store), router(store, vs_core::id::NodeId(1), probes))
 }
@@ -57,7 +60,13 @@ impl Answer {
     }
 }
 
-async fn send(router: &Router, method: Method, uri: &str, headers: &[(&str, &str)], body: impl Into<Body>) -> Answer {
+async fn send(
+    router: &Router,
+    method: Method,
+    uri: &str,
+    headers: &[(&str, &str)],
+    body: impl Into<Body>,
+) -> Answer {
     let mut request = Request::builder().method(method).uri(uri);
     for (name, value) in headers {
         request = request.header(*name, *value);
@@ -91,7 +100,8 @@ async fn a_put_is_durable_and_read_back_after_a_crash() {
     let after = tempfile::tempdir().expect("a scratch directory");
     for file in std::fs::read_dir(dir.path()).expect("a directory") {
         let file = file.expect("a file");
-        std::fs::copy(file.path(), after.path().join(file.file_name())).expect("copied as it is now");
+        std::fs::copy(file.path(), after.path().join(file.file_name()))
+            .expect("copied as it is now");
     }
     let (store, router) = open(after.path(), config());
     let answer = get(&router, &uri(&bytes), &[]).await;
@@ -108,7 +118,8 @@ async fn concurrent_puts_share_fsyncs() {
     let (store, _) = open(dir.path(), config());
     let put = |name: u8| {
         let (store, bytes) = (Arc::clone(&store), Bytes::from(vec![name; 100_000]));
-        let chunk = VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("the hash matches");
+        let chunk =
+            VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("the hash matches");
         tokio::spawn(async move { store.put(AssetId(1), chunk).await })
     };
     let tasks: Vec<_> = (0..64).map(|name| put(name % 32)).collect();
@@ -134,18 +145,29 @@ async fn bad_puts_are_refused_each_with_its_status() {
     let too_long = vec![0; CHUNK_BYTES_MAX + 1];
     assert_eq!(put(&router, &good, "bad").await, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(put(&router, &uri(b""), "").await, StatusCode::UNPROCESSABLE_ENTITY);
-    assert_eq!(put(&router, &uri(&too_long), too_long.clone()).await, StatusCode::PAYLOAD_TOO_LARGE);
-    let pieces = too_long.chunks(1 << 20).map(|piece| Ok::<_, std::io::Error>(piece.to_vec())).collect::<Vec<_>>();
+    assert_eq!(
+        put(&router, &uri(&too_long), too_long.clone()).await,
+        StatusCode::PAYLOAD_TOO_LARGE
+    );
+    let pieces = too_long
+        .chunks(1 << 20)
+        .map(|piece| Ok::<_, std::io::Error>(piece.to_vec()))
+        .collect::<Vec<_>>();
     let unannounced = Body::from_stream(tokio_stream::iter(pieces));
     assert_eq!(put(&router, &uri(&too_long), unannounced).await, StatusCode::PAYLOAD_TOO_LARGE);
     for index in ["", "x", "-1", "18446744073709551616"] {
         let answer = send(&router, Method::PUT, &good, &[("vs-index", index)], "good").await;
         assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{index}");
     }
-    for uri in ["/chunk/a7/00", "/chunk/7/00", &good.replace("/7/", "/+7/"), &good.replace("/7/", "/x/")] {
+    for uri in
+        ["/chunk/a7/00", "/chunk/7/00", &good.replace("/7/", "/+7/"), &good.replace("/7/", "/x/")]
+    {
         assert_eq!(put(&router, uri, "good").await, StatusCode::BAD_REQUEST, "{uri}");
     }
-    assert_eq!(send(&router, Method::DELETE, &good, &[], "").await.status, StatusCode::METHOD_NOT_ALLOWED);
+    assert_eq!(
+        send(&router, Method::DELETE, &good, &[], "").await.status,
+        StatusCode::METHOD_NOT_ALLOWED
+    );
     assert_eq!(store.stats()[0].1.chunks, 0);
     let answer = send(&router, Method::PUT, &good, &[], "good").await;
     assert_eq!(answer.status, StatusCode::CREATED, "an index is not required");
@@ -177,7 +199,10 @@ async fn ranges_conditions_and_heads() {
     assert_eq!((part.status, &part.body[..]), (StatusCode::PARTIAL_CONTENT, &b"234"[..]));
     assert_eq!(part.header("content-range"), "bytes 2-4/10");
     let behind = get(&router, &uri, &[("range", "bytes=10-")]).await;
-    assert_eq!((behind.status, behind.header("content-range")), (StatusCode::RANGE_NOT_SATISFIABLE, "bytes */10"));
+    assert_eq!(
+        (behind.status, behind.header("content-range")),
+        (StatusCode::RANGE_NOT_SATISFIABLE, "bytes */10")
+    );
     let resumed = get(&router, &uri, &[("range", "bytes=7-"), ("if-range", &tag)]).await;
     assert_eq!(resumed.body, "789");
     let other = get(&router, &uri, &[("range", "bytes=7-"), ("if-range", "\"other\"")]).await;
@@ -188,9 +213,15 @@ async fn ranges_conditions_and_heads() {
         assert_eq!((answer.status, answer.body.len()), (StatusCode::NOT_MODIFIED, 0), "{known}");
     }
     let head = send(&router, Method::HEAD, &uri, &[], "").await;
-    assert_eq!((head.status, head.header("content-length"), head.header("etag")), (StatusCode::OK, "10", &*tag));
+    assert_eq!(
+        (head.status, head.header("content-length"), head.header("etag")),
+        (StatusCode::OK, "10", &*tag)
+    );
     let of_another_asset = uri.replace("/7/", "/8/");
-    assert_eq!(send(&router, Method::HEAD, &of_another_asset, &[], "").await.status, StatusCode::NOT_FOUND);
+    assert_eq!(
+        send(&router, Method::HEAD, &of_another_asset, &[], "").await.status,
+        StatusCode::NOT_FOUND
+    );
 }
 
 #[tokio::test]
@@ -199,7 +230,10 @@ async fn a_damaged_copy_is_never_served_and_a_put_repairs_it() {
     let (store, router) = open(dir.path(), config());
     let uri = uri(b"precious");
     put(&router, &uri, "precious").await;
-    let file = std::fs::OpenOptions::new().write(true).open(dir.path().join("00000001.vsb")).expect("a superblock");
+    let file = std::fs::OpenOptions::new()
+        .write(true)
+        .open(dir.path().join("00000001.vsb"))
+        .expect("a superblock");
     file.write_all_at(b"P", 8192 + 128).expect("written");
     assert_eq!(get(&router, &uri, &[]).await.status, StatusCode::INTERNAL_SERVER_ERROR);
     assert_eq!(store.stats()[0].1.corrupt_reads, 1);
@@ -212,9 +246,11 @@ async fn probes_respond_and_metrics_are_prometheus_text() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (_store, router) = open(dir.path(), config());
     put(&router, &uri(b"x"), "x").await;
-    for (uri, status) in
-        [("/ping", StatusCode::OK), ("/livez", StatusCode::OK), ("/readyz", StatusCode::SERVICE_UNAVAILABLE)]
-    {
+    for (uri, status) in [
+        ("/ping", StatusCode::OK),
+        ("/livez", StatusCode::OK),
+        ("/readyz", StatusCode::SERVICE_UNAVAILABLE),
+    ] {
         assert_eq!(get(&router, uri, &[]).await.status, status, "{uri}");
         assert_eq!(send(&router, Method::HEAD, uri, &[], "").await.status, status, "{uri}");
     }

@@ -14,7 +14,9 @@ use vs_wire::v1::ProposeRequest;
 use vsd_core::{
     maintenance::MaintenanceAction,
     meta::{Command, table::Response},
-    storage::{ChunkKey, ChunkReadError, EngineConfig, Location, Stats, WriteError, WriteOp, WriteOutcome},
+    storage::{
+        ChunkKey, ChunkReadError, EngineConfig, Location, Stats, WriteError, WriteOp, WriteOutcome,
+    },
 };
 
 use crate::{
@@ -37,8 +39,17 @@ pub struct LogClient(Peers);
 
 impl LogClient {
     /// For a cluster that was never recovered. The connections live on `threads`.
-    pub fn new<'a>(cluster: ClusterId, members: impl IntoIterator<Item = (NodeId, &'a str)>, threads: Handle) -> Self {
-        let peers = Peers::new(PeerIdentity { cluster, incarnation: 0, node: NodeId(0) }, None, None, threads);
+    pub fn new<'a>(
+        cluster: ClusterId,
+        members: impl IntoIterator<Item = (NodeId, &'a str)>,
+        threads: Handle,
+    ) -> Self {
+        let peers = Peers::new(
+            PeerIdentity { cluster, incarnation: 0, node: NodeId(0) },
+            None,
+            None,
+            threads,
+        );
         members.into_iter().for_each(|(node, addr)| peers.set_addr(node, addr));
         Self(peers)
     }
@@ -48,12 +59,15 @@ impl LogClient {
     /// # Errors
     /// When there is no answer, or the command is refused.
     pub async fn propose(&self, leader: NodeId, command: Command) -> Result<Response, Failure> {
-        let request = ProposeRequest { kept: codec::encode(&ForwardedCommand { client: None, command }) };
-        let asked =
-            self.0.call(leader, PROPOSE_TIMEOUT, request, |mut to, request| async move { to.propose(request).await });
-        let answer = asked.await.map_err(|error| Failure::new(ErrorCode::Unreachable, error.to_string()))?;
-        let answer: ProposeReply =
-            codec::decode(&answer.kept).map_err(|why| Failure::new(ErrorCode::Internal, why.to_string()))?;
+        let request =
+            ProposeRequest { kept: codec::encode(&ForwardedCommand { client: None, command }) };
+        let asked = self.0.call(leader, PROPOSE_TIMEOUT, request, |mut to, request| async move {
+            to.propose(request).await
+        });
+        let answer =
+            asked.await.map_err(|error| Failure::new(ErrorCode::Unreachable, error.to_string()))?;
+        let answer: ProposeReply = codec::decode(&answer.kept)
+            .map_err(|why| Failure::new(ErrorCode::Internal, why.to_string()))?;
         Ok(answer.into_result()?.into_result()?)
     }
 }
@@ -81,7 +95,12 @@ impl BenchDir {
     pub fn open(path: &Path, config: EngineConfig) -> io::Result<Self> {
         create_dir_synced(path)?;
         let lock = identity::flock_dir(path).map_err(io::Error::other)?;
-        let opened = Directory::open(RealDisk::new(path, Some(lock)), path, config, DirLimits::new(WARN_PERCENT));
+        let opened = Directory::open(
+            RealDisk::new(path, Some(lock)),
+            path,
+            config,
+            DirLimits::new(WARN_PERCENT),
+        );
         Ok(Self(Arc::new([opened.map_err(io::Error::other)?])))
     }
 
@@ -116,7 +135,8 @@ impl BenchDir {
     /// # Errors
     /// When no thread can be started.
     pub fn start_maintenance(&self) -> io::Result<BenchMaintenance> {
-        MaintenanceWorker::start_all(&self.0, maintenance_config(&StorageConfig::default())).map(BenchMaintenance)
+        MaintenanceWorker::start_all(&self.0, maintenance_config(&StorageConfig::default()))
+            .map(BenchMaintenance)
     }
 }
 

@@ -89,11 +89,18 @@ impl FaultInjector {
             return Err(invalid(format!("faults last {} s at most", FAULT_DURATION_MAX.as_secs())));
         }
         if faults.memory_bytes > MEMORY_MAX {
-            return Err(invalid(format!("at most {} of memory are taken", human_bytes(MEMORY_MAX))));
+            return Err(invalid(format!(
+                "at most {} of memory are taken",
+                human_bytes(MEMORY_MAX)
+            )));
         }
         let lines = faults.lines.iter().map(link_fault).collect::<Result<_, _>>()?;
         let disk = faults.disk.unwrap_or_default();
-        let disk = DiskFault { delay: millis(disk.delay_ms), is_full: disk.full, is_unreadable: disk.unreadable };
+        let disk = DiskFault {
+            delay: millis(disk.delay_ms),
+            is_full: disk.full,
+            is_unreadable: disk.unreadable,
+        };
         let ballast = ballast(faults.memory_bytes);
         let until = Instant::now() + duration;
         *self.active() = ActiveFaults { faults, until: Some(until), links: lines, disk, ballast };
@@ -119,8 +126,10 @@ fn millis(ms: u32) -> Duration {
 }
 
 fn link_fault(line: &v1::BadLine) -> Result<(SocketAddr, LinkFault), Failure> {
-    let addr =
-        line.addr.parse().map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{}` is no IP:PORT", line.addr)))?;
+    let addr = line
+        .addr
+        .parse()
+        .map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{}` is no IP:PORT", line.addr)))?;
     let fault = LinkFault {
         delay: millis(line.delay_ms),
         loss_permille: line.loss_permille.min(PERMILLE),
@@ -153,17 +162,30 @@ impl DiskFaults for FaultInjector {
 const CANDIDATES_MAX: usize = 100_000;
 
 /// Flips a bit in each of up to `count` chunks of this node.
-pub(crate) fn corrupt(store: &ChunkStore, count: usize, seed: u64) -> io::Result<Vec<v1::CorruptedChunk>> {
+pub(crate) fn corrupt(
+    store: &ChunkStore,
+    count: usize,
+    seed: u64,
+) -> io::Result<Vec<v1::CorruptedChunk>> {
     let mut random = StdRng::seed_from_u64(seed);
     let mut keys = store.list(&(0..=u64::MAX), None, CANDIDATES_MAX);
     keys.shuffle(&mut random);
-    let hits = keys.iter().take(count).flat_map(|key| store.dirs_with(key).into_iter().map(move |dir| (key, dir)));
-    let flipped = hits.map(|(key, dir)| flip(dir, key, random.random(), random.random_range(0..u8::BITS)));
+    let hits = keys
+        .iter()
+        .take(count)
+        .flat_map(|key| store.dirs_with(key).into_iter().map(move |dir| (key, dir)));
+    let flipped =
+        hits.map(|(key, dir)| flip(dir, key, random.random(), random.random_range(0..u8::BITS)));
     flipped.filter_map(Result::transpose).collect()
 }
 
 /// None when the chunk has been deleted meanwhile.
-fn flip(dir: &Directory, key: &ChunkKey, byte: u32, bit: u32) -> io::Result<Option<v1::CorruptedChunk>> {
+fn flip(
+    dir: &Directory,
+    key: &ChunkKey,
+    byte: u32,
+    bit: u32,
+) -> io::Result<Option<v1::CorruptedChunk>> {
     let Some(place) = dir.reader().locate(key) else { return Ok(None) };
     let path = dir.path().join(format!("{:08}.vsb", place.superblock));
     let file = match OpenOptions::new().read(true).write(true).open(&path) {
@@ -176,7 +198,13 @@ fn flip(dir: &Directory, key: &ChunkKey, byte: u32, bit: u32) -> io::Result<Opti
     file.read_exact_at(&mut value, offset)?;
     file.write_all_at(&[value[0] ^ (1 << bit)], offset)?;
     let file = path.display().to_string();
-    Ok(Some(v1::CorruptedChunk { asset: key.asset.0, hash: key.hash.0.to_vec(), file, offset, bit }))
+    Ok(Some(v1::CorruptedChunk {
+        asset: key.asset.0,
+        hash: key.hash.0.to_vec(),
+        file,
+        offset,
+        bit,
+    }))
 }
 
 /// Most chunks that one call damages.
@@ -191,7 +219,11 @@ pub(crate) struct FaultService {
 }
 
 impl FaultService {
-    pub(crate) fn new(node: NodeId, store: Arc<ChunkStore>, injector: Option<Arc<FaultInjector>>) -> Self {
+    pub(crate) fn new(
+        node: NodeId,
+        store: Arc<ChunkStore>,
+        injector: Option<Arc<FaultInjector>>,
+    ) -> Self {
         Self { node, store, injector }
     }
 
@@ -229,7 +261,9 @@ impl Fault for FaultService {
         let v1::SetFaultsRequest { faults, for_ms } = request.into_inner();
         let faults = faults.unwrap_or_default();
         tracing::info!(?faults, for_ms, "injected faults changed");
-        injector.set(faults, Duration::from_millis(for_ms)).map_err(|failure| status_from_failure(&failure))?;
+        injector
+            .set(faults, Duration::from_millis(for_ms))
+            .map_err(|failure| status_from_failure(&failure))?;
         Ok(Response::new(v1::SetFaultsResponse {}))
     }
 
@@ -238,7 +272,9 @@ impl Fault for FaultService {
         request: Request<v1::RecordStepsRequest>,
     ) -> Result<Response<v1::RecordStepsResponse>, Status> {
         self.injector()?;
-        Ok(Response::new(v1::RecordStepsResponse { items: steps::restart(request.get_ref().for_ms) }))
+        Ok(Response::new(v1::RecordStepsResponse {
+            items: steps::restart(request.get_ref().for_ms),
+        }))
     }
 
     async fn corrupt_chunks(
@@ -248,28 +284,42 @@ impl Fault for FaultService {
         self.injector()?;
         let v1::CorruptChunksRequest { chunks, seed } = request.into_inner();
         if chunks > CORRUPT_MAX {
-            let failure =
-                Failure::new(ErrorCode::Invalid, format!("at most {CORRUPT_MAX} chunks are corrupted at a time"));
+            let failure = Failure::new(
+                ErrorCode::Invalid,
+                format!("at most {CORRUPT_MAX} chunks are corrupted at a time"),
+            );
             return Err(status_from_failure(&failure));
         }
         let (store, count) = (Arc::clone(&self.store), chunks as usize);
         let corrupted = tokio::task::spawn_blocking(move || corrupt(&store, count, seed)).await;
-        let items = corrupted.map_err(io::Error::other).and_then(|corrupted| corrupted).map_err(|error| {
-            status_from_failure(&Failure::new(ErrorCode::Internal, "a chunk cannot be corrupted").because(error))
-        })?;
+        let items = corrupted.map_err(io::Error::other).and_then(|corrupted| corrupted).map_err(
+            |error| {
+                status_from_failure(
+                    &Failure::new(ErrorCode::Internal, "a chunk cannot be corrupted")
+                        .because(error),
+                )
+            },
+        )?;
         Ok(Response::new(v1::CorruptChunksResponse { items }))
     }
 }
 
 /// The injector of a node that `vsd dev` started. Such a node is reachable only from this machine.
-pub(crate) fn fault_injector(config: &Config, supervisor: SocketAddr) -> Result<Arc<FaultInjector>, Failure> {
+pub(crate) fn fault_injector(
+    config: &Config,
+    supervisor: SocketAddr,
+) -> Result<Arc<FaultInjector>, Failure> {
     if !config.node.listen.ip().is_loopback() || !supervisor.ip().is_loopback() {
-        return Err(Failure::new(ErrorCode::Config, "fault injection works on loopback addresses only")
-            .because("a node that takes faults must not be reachable from other machines")
-            .hint("start a cluster for labs with `vsd dev --nodes 3`"));
+        return Err(Failure::new(
+            ErrorCode::Config,
+            "fault injection works on loopback addresses only",
+        )
+        .because("a node that takes faults must not be reachable from other machines")
+        .hint("start a cluster for labs with `vsd dev --nodes 3`"));
     }
     // the node ends with its `vsd dev`; SIGKILL also ends a frozen one
-    let followed = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
+    let followed =
+        rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
     if followed.is_err() || !is_child_of_vsd_dev() {
         return Err(Failure::new(ErrorCode::Config, "fault injection works under `vsd dev` only")
             .because("`--dev-faults` is for `vsd dev` to start its nodes with")
@@ -290,8 +340,9 @@ fn wake_parent_when_terminated() {
     const STOP_SIGNALS: u64 = 1 << (Signal::SIGTERM as u32 - 1) | 1 << (Signal::SIGINT as u32 - 1);
     let parent = nix::unistd::getppid();
     while let Ok(status) = std::fs::read_to_string(format!("/proc/{parent}/status")) {
-        let pending =
-            status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("ShdPnd:")?.trim(), 16).ok());
+        let pending = status
+            .lines()
+            .find_map(|line| u64::from_str_radix(line.strip_prefix("ShdPnd:")?.trim(), 16).ok());
         if pending.is_some_and(|signals| signals & STOP_SIGNALS != 0) {
             let _ = kill(parent, Signal::SIGCONT);
         }
@@ -321,19 +372,33 @@ mod tests {
         let node = injector();
         let peer = ([127, 0, 0, 1], 7401).into();
         let faults = v1::Faults {
-            lines: vec![v1::BadLine { addr: "127.0.0.1:7401".to_owned(), cut_in: true, ..v1::BadLine::default() }],
+            lines: vec![v1::BadLine {
+                addr: "127.0.0.1:7401".to_owned(),
+                cut_in: true,
+                ..v1::BadLine::default()
+            }],
             disk: Some(v1::BadDisk { full: true, ..v1::BadDisk::default() }),
             memory_bytes: 1 << 20,
         };
         node.set(faults.clone(), FAULT_DURATION_MAX).expect("taken");
-        assert_eq!(node.fault_for(peer), LinkFault { block_incoming: true, ..LinkFault::default() });
-        assert_eq!(node.fault_for(([127, 0, 0, 1], 7402).into()), LinkFault::default(), "other links have no fault");
+        assert_eq!(
+            node.fault_for(peer),
+            LinkFault { block_incoming: true, ..LinkFault::default() }
+        );
+        assert_eq!(
+            node.fault_for(([127, 0, 0, 1], 7402).into()),
+            LinkFault::default(),
+            "other links have no fault"
+        );
         assert_eq!(node.current_fault(), DiskFault { is_full: true, ..DiskFault::default() });
         assert_eq!((node.describe().0, node.active().ballast.len()), (faults.clone(), 1 << 20));
         node.set(faults, Duration::ZERO).expect("taken");
         assert_eq!(node.fault_for(peer), LinkFault::default());
         assert_eq!(node.current_fault(), DiskFault::default());
-        assert_eq!((node.describe(), node.active().ballast.len()), ((v1::Faults::default(), Duration::ZERO), 0));
+        assert_eq!(
+            (node.describe(), node.active().ballast.len()),
+            ((v1::Faults::default(), Duration::ZERO), 0)
+        );
     }
 
     #[tokio::test]
@@ -342,9 +407,11 @@ mod tests {
         let memory = v1::Faults { memory_bytes: MEMORY_MAX + 1, ..v1::Faults::default() };
         let named = v1::BadLine { addr: "localhost".to_owned(), ..v1::BadLine::default() };
         let named = v1::Faults { lines: vec![named], ..v1::Faults::default() };
-        for (faults, duration) in
-            [(memory, FAULT_DURATION_MAX), (named, FAULT_DURATION_MAX), (v1::Faults::default(), FAULT_DURATION_MAX * 2)]
-        {
+        for (faults, duration) in [
+            (memory, FAULT_DURATION_MAX),
+            (named, FAULT_DURATION_MAX),
+            (v1::Faults::default(), FAULT_DURATION_MAX * 2),
+        ] {
             assert_eq!(node.set(faults, duration).expect_err("refused").code, ErrorCode::Invalid);
         }
     }

@@ -52,7 +52,11 @@ pub(crate) struct FaultDisk<D = LocalDir> {
 }
 
 /// The disk of a data directory, with faults injected.
-pub(crate) fn open_faulty(path: &Path, lock: Option<Flock<File>>, faults: Arc<dyn DiskFaults>) -> RealDisk {
+pub(crate) fn open_faulty(
+    path: &Path,
+    lock: Option<Flock<File>>,
+    faults: Arc<dyn DiskFaults>,
+) -> RealDisk {
     RealDisk::over(FaultDisk::new(LocalDir::new(path, lock), faults))
 }
 
@@ -77,14 +81,20 @@ impl<D: Disk<File = File> + 'static> FaultDisk<D> {
         let has = blocks.ends.get(&metadata.ino()).copied().unwrap_or_default().max(metadata.len());
         let needed = end.saturating_sub(has);
         if fault.is_full {
-            blocks.free = blocks.free.checked_sub(needed).ok_or_else(|| io::Error::from(Errno::ENOSPC))?;
+            blocks.free =
+                blocks.free.checked_sub(needed).ok_or_else(|| io::Error::from(Errno::ENOSPC))?;
         }
         blocks.ends.insert(metadata.ino(), has.max(end));
         Ok(())
     }
 
     /// Makes a call that may free blocks.
-    fn reclaim_blocks(&self, fault: DiskFault, file: &File, call: impl FnOnce() -> io::Result<()>) -> io::Result<()> {
+    fn reclaim_blocks(
+        &self,
+        fault: DiskFault,
+        file: &File,
+        call: impl FnOnce() -> io::Result<()>,
+    ) -> io::Result<()> {
         let before = self.real.allocated_bytes(file)?;
         call()?;
         let freed = before.saturating_sub(self.real.allocated_bytes(file)?);
@@ -187,7 +197,9 @@ impl<D: Disk<File = File> + 'static> Disk for FaultDisk<D> {
 #[cfg(test)]
 mod tests {
     use vs_core::id::{AssetId, DirId};
-    use vsd_core::storage::{ChunkKey, Engine, EngineConfig, Put, VerifiedChunk, WriteError, WriteOp, WriteOutcome};
+    use vsd_core::storage::{
+        ChunkKey, Engine, EngineConfig, Put, VerifiedChunk, WriteError, WriteOp, WriteOutcome,
+    };
 
     use super::*;
 
@@ -213,22 +225,28 @@ mod tests {
         let scratch = tempfile::tempdir().expect("a folder");
         let faults = Arc::new(SetFault::default());
         let disk = FaultDisk::new(LocalDir::new(scratch.path(), None), faults.clone());
-        let (mut engine, _) = Engine::open(disk, EngineConfig::new(DirId(1), [1; 32])).expect("opens");
+        let (mut engine, _) =
+            Engine::open(disk, EngineConfig::new(DirId(1), [1; 32])).expect("opens");
         let write = |engine: &mut Engine<_>, op| engine.write_batch(&[op]).remove(0);
         let (first, put) = chunk(1);
         assert_eq!(write(&mut engine, put).ok(), Some(WriteOutcome::Created));
 
-        *faults.0.lock().expect("no panic before") = DiskFault { is_full: true, ..DiskFault::default() };
+        *faults.0.lock().expect("no panic before") =
+            DiskFault { is_full: true, ..DiskFault::default() };
         let refused = write(&mut engine, chunk(2).1);
         assert!(matches!(refused, Err(WriteError::Full)), "{refused:?}");
         assert!(engine.reader().get(&first).is_ok(), "stored chunks can be read");
         assert_eq!(write(&mut engine, WriteOp::Delete(first)).ok(), Some(WriteOutcome::Deleted));
-        assert!(engine.read_only_reason().is_none(), "a full disk does not make the engine read-only");
+        assert!(
+            engine.read_only_reason().is_none(),
+            "a full disk does not make the engine read-only"
+        );
 
         *faults.0.lock().expect("no panic before") = DiskFault::default();
         let (second, put) = chunk(2);
         assert_eq!(write(&mut engine, put).ok(), Some(WriteOutcome::Created));
-        *faults.0.lock().expect("no panic before") = DiskFault { is_unreadable: true, ..DiskFault::default() };
+        *faults.0.lock().expect("no panic before") =
+            DiskFault { is_unreadable: true, ..DiskFault::default() };
         assert!(engine.reader().get(&second).is_err());
         *faults.0.lock().expect("no panic before") = DiskFault::default();
         assert!(engine.reader().get(&second).is_ok());

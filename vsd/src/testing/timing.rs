@@ -15,7 +15,9 @@ pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
     match value.to_str() {
         Some("standard") => Ok(Timing::STANDARD),
         Some("short") => {
-            tracing::info!("{VARIABLE} has shortened the waits of this node, which is meant for tests only");
+            tracing::info!(
+                "{VARIABLE} has shortened the waits of this node, which is meant for tests only"
+            );
             Ok(Timing::SHORT)
         }
         _ => Err(Failure::new(ErrorCode::Config, format!("{VARIABLE} is {value:?}"))

@@ -3,8 +3,8 @@
 use std::{fmt, sync::Arc, time::Duration};
 
 use rcgen::{
-    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
-    date_time_ymd,
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose, date_time_ymd,
 };
 use rustls::{
     pki_types::{CertificateDer, PrivatePkcs8KeyDer, pem::PemObject},
@@ -33,8 +33,13 @@ impl fmt::Debug for Authority {
 
 impl Authority {
     pub(super) fn generate() -> anyhow::Result<Self> {
-        let (name, key) = (format!("V-Stack authority {:08x}", rand::random::<u32>()), KeyPair::generate()?);
-        Ok(Self { certificate: authority_params(&name).self_signed(&key)?.pem(), key: key.serialize_pem(), name })
+        let (name, key) =
+            (format!("V-Stack authority {:08x}", rand::random::<u32>()), KeyPair::generate()?);
+        Ok(Self {
+            certificate: authority_params(&name).self_signed(&key)?.pem(),
+            key: key.serialize_pem(),
+            name,
+        })
     }
 
     pub(super) fn der(&self) -> anyhow::Result<CertificateDer<'static>> {
@@ -42,19 +47,35 @@ impl Authority {
     }
 
     /// `hosts` are for browsers and other programs that check names.
-    pub(super) fn issue(&self, node: NodeId, hosts: &[String], now_ms: u64) -> anyhow::Result<Arc<CertifiedKey>> {
-        let names =
-            hosts.iter().filter(|host| host.is_ascii() && !host.is_empty()).cloned().chain([CLUSTER_NAME.to_owned()]);
+    pub(super) fn issue(
+        &self,
+        node: NodeId,
+        hosts: &[String],
+        now_ms: u64,
+    ) -> anyhow::Result<Arc<CertifiedKey>> {
+        let names = hosts
+            .iter()
+            .filter(|host| host.is_ascii() && !host.is_empty())
+            .cloned()
+            .chain([CLUSTER_NAME.to_owned()]);
         let mut params = CertificateParams::new(names.collect::<Vec<_>>())?;
         params.distinguished_name.push(DnType::CommonName, node.to_string());
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        params.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
         let (epoch, now) = (date_time_ymd(1970, 1, 1), Duration::from_millis(now_ms));
-        (params.not_before, params.not_after) = (epoch + now.saturating_sub(VALID_FOR), epoch + now + VALID_FOR);
-        let (key, issuer) =
-            (KeyPair::generate()?, Issuer::new(authority_params(&self.name), KeyPair::from_pem(&self.key)?));
+        (params.not_before, params.not_after) =
+            (epoch + now.saturating_sub(VALID_FOR), epoch + now + VALID_FOR);
+        let (key, issuer) = (
+            KeyPair::generate()?,
+            Issuer::new(authority_params(&self.name), KeyPair::from_pem(&self.key)?),
+        );
         let chain = vec![params.signed_by(&key, &issuer)?.into(), self.der()?];
-        Ok(Arc::new(CertifiedKey::from_der(chain, PrivatePkcs8KeyDer::from(key.serialize_der()).into(), &PROVIDER)?))
+        Ok(Arc::new(CertifiedKey::from_der(
+            chain,
+            PrivatePkcs8KeyDer::from(key.serialize_der()).into(),
+            &PROVIDER,
+        )?))
     }
 }
 

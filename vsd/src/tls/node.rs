@@ -115,7 +115,9 @@ impl NodeTls {
     pub(crate) fn credentials(&self, authority: Hash) -> Credentials {
         Credentials::of_node(
             authority,
-            self.issued().filter(|own| own.authority == authority).map(|own| own.certificate.clone()),
+            self.issued()
+                .filter(|own| own.authority == authority)
+                .map(|own| own.certificate.clone()),
         )
     }
 
@@ -123,7 +125,10 @@ impl NodeTls {
     pub(crate) fn ensure_authority(&self, node: NodeId) -> Result<Hash, Failure> {
         self.change(|| match self.authority() {
             Some(known) => Ok(known),
-            None => self.store(TlsFile { stage: TlsStage::Accepting, authority: Authority::generate()? }, node),
+            None => self.store(
+                TlsFile { stage: TlsStage::Accepting, authority: Authority::generate()? },
+                node,
+            ),
         })
     }
 
@@ -135,7 +140,11 @@ impl NodeTls {
     pub(crate) fn import(&self, text: &str, node: NodeId) -> Result<(), Failure> {
         self.change(|| {
             let file = parse(text)?;
-            self.store(TlsFile { stage: file.stage.max(self.stage().unwrap_or(file.stage)), ..file }, node).map(drop)
+            self.store(
+                TlsFile { stage: file.stage.max(self.stage().unwrap_or(file.stage)), ..file },
+                node,
+            )
+            .map(drop)
         })
     }
 
@@ -148,17 +157,25 @@ impl NodeTls {
 
     /// Issues a new certificate after a day, after the clock was set, and for a new id.
     pub(crate) fn renew(&self, node: NodeId) -> Result<(), Failure> {
-        self.change(|| match self.issued().filter(|own| own.node != node || own.at_ms.abs_diff(wall_ms()) > RENEW_MS) {
-            Some(own) => self.issue(own.file.clone(), node),
-            None => Ok(()),
+        self.change(|| {
+            match self
+                .issued()
+                .filter(|own| own.node != node || own.at_ms.abs_diff(wall_ms()) > RENEW_MS)
+            {
+                Some(own) => self.issue(own.file.clone(), node),
+                None => Ok(()),
+            }
         })
     }
 
     pub(crate) async fn accept(&self, stream: TcpStream) -> io::Result<(NodeStream, Transport)> {
         let own = self.issued().ok_or(io::ErrorKind::Unsupported)?;
         let hello = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
-        let config =
-            if hello.client_hello().server_name() == Some(CLUSTER_NAME) { &own.for_cluster } else { &own.for_others };
+        let config = if hello.client_hello().server_name() == Some(CLUSTER_NAME) {
+            &own.for_cluster
+        } else {
+            &own.for_others
+        };
         let stream = hello.into_stream(config.clone()).await?;
         let node = stream.get_ref().1.peer_certificates().and_then(|chain| node_of(chain.first()?));
         Ok((Box::new(stream), Transport::Tls(node)))
@@ -171,9 +188,12 @@ impl NodeTls {
     fn change<T>(&self, change: impl FnOnce() -> anyhow::Result<T>) -> Result<T, Failure> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         change().map_err(|error| {
-            Failure::new(ErrorCode::DataDir, format!("cannot use {}", self.data_dir.join(TLS_FILE).display()))
-                .because(error)
-                .hint("it belongs to the user of vsd; if it is damaged, copy it from another node")
+            Failure::new(
+                ErrorCode::DataDir,
+                format!("cannot use {}", self.data_dir.join(TLS_FILE).display()),
+            )
+            .because(error)
+            .hint("it belongs to the user of vsd; if it is damaged, copy it from another node")
         })
     }
 
@@ -186,16 +206,22 @@ impl NodeTls {
 
     fn issue(&self, file: TlsFile, node: NodeId) -> anyhow::Result<()> {
         let (root, stage, at_ms) = (file.authority.der()?, file.stage, wall_ms());
-        let (authority, certificate) = (Hash::of(&root), file.authority.issue(node, &self.hosts, at_ms)?);
+        let (authority, certificate) =
+            (Hash::of(&root), file.authority.issue(node, &self.hosts, at_ms)?);
         let mut roots = RootCertStore::empty();
         roots.add(root)?;
-        let members =
-            Arc::new(Members(WebPkiClientVerifier::builder_with_provider(roots.into(), PROVIDER.clone()).build()?));
-        let builder = ServerConfig::builder_with_provider(PROVIDER.clone()).with_safe_default_protocol_versions()?;
-        let own: Arc<dyn ResolvesServerCert> = Arc::new(SingleCertAndKey::from(certificate.clone()));
+        let members = Arc::new(Members(
+            WebPkiClientVerifier::builder_with_provider(roots.into(), PROVIDER.clone()).build()?,
+        ));
+        let builder = ServerConfig::builder_with_provider(PROVIDER.clone())
+            .with_safe_default_protocol_versions()?;
+        let own: Arc<dyn ResolvesServerCert> =
+            Arc::new(SingleCertAndKey::from(certificate.clone()));
         let [for_cluster, for_others] = [
             builder.clone().with_client_cert_verifier(members).with_cert_resolver(own.clone()),
-            builder.with_no_client_auth().with_cert_resolver(self.public.clone().map_or(own, |public| public)),
+            builder
+                .with_no_client_auth()
+                .with_cert_resolver(self.public.clone().map_or(own, |public| public)),
         ]
         .map(|mut config| {
             config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];

@@ -62,7 +62,10 @@ fn load([certificate, key]: &[PathBuf; 2]) -> Result<(Vec<u8>, Arc<CertifiedKey>
     let read = || {
         let text = fs::read(certificate)?;
         let chain = CertificateDer::pem_slice_iter(&text).collect::<Result<_, _>>()?;
-        anyhow::Ok((text, Arc::new(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_file(key)?, &PROVIDER)?)))
+        anyhow::Ok((
+            text,
+            Arc::new(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_file(key)?, &PROVIDER)?),
+        ))
     };
     read().map_err(|error| {
         Failure::new(ErrorCode::Config, format!("cannot use {} with {}", certificate.display(), key.display()))

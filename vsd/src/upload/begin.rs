@@ -14,7 +14,8 @@ use vsd_core::{
     meta::{
         UploadBegin, View,
         table::{
-            AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions, UploadRecord, VideoAccess,
+            AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions,
+            UploadRecord, VideoAccess,
         },
     },
     upload::space,
@@ -30,8 +31,12 @@ use crate::{
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
 
-pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> Result<UploadBegin, Failure> {
-    let renditions = Rendition::parse_list(&request.renditions)?.iter().map(Rendition::to_string).collect();
+pub(super) fn begin_command(
+    uploader: &Uploader,
+    request: v1::BeginRequest,
+) -> Result<UploadBegin, Failure> {
+    let renditions =
+        Rendition::parse_list(&request.renditions)?.iter().map(Rendition::to_string).collect();
     let access = access_of(&uploader.meta().local().view(), &request)?;
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
@@ -46,7 +51,8 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
         "" => title_of(&request.file_name),
         title => title.to_owned(),
     };
-    let offered_sha256 = (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
+    let offered_sha256 =
+        (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
     Ok(UploadBegin {
         upload: upload_id(&request.upload)?,
         video,
@@ -66,7 +72,10 @@ pub(super) fn begin_command(uploader: &Uploader, request: v1::BeginRequest) -> R
 }
 
 /// Whose the upload is.
-pub(super) fn access_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<VideoAccess, Failure> {
+pub(super) fn access_of(
+    view: &View<'_>,
+    request: &v1::BeginRequest,
+) -> Result<VideoAccess, Failure> {
     let caller = &this_request().caller;
     if !request.owner.is_empty() || !request.video.is_empty() {
         caller.require(Need::Scope(Scope::Operate))?;
@@ -74,7 +83,8 @@ pub(super) fn access_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<V
     if request.private && view.security().map_err(internal_error)?.is_none() {
         return Err(Rejection::from(Reason::NotSecured).into());
     }
-    let named = (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
+    let named =
+        (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
     Ok(VideoAccess {
         is_confined: named.is_some() || !caller.has(Scope::Operate),
         owner: named.map(|account| account.id).or(caller.account()),
@@ -83,8 +93,14 @@ pub(super) fn access_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<V
 }
 
 /// Stops an upload of unknown length when it has outgrown the quota of its owner.
-pub(super) fn check_quota(view: &View<'_>, upload: &UploadRecord, bytes: u64) -> Result<(), Failure> {
-    let Some(owner) = view.owner(&upload.access).map_err(internal_error)?.filter(|_| upload.size.is_none()) else {
+pub(super) fn check_quota(
+    view: &View<'_>,
+    upload: &UploadRecord,
+    bytes: u64,
+) -> Result<(), Failure> {
+    let Some(owner) =
+        view.owner(&upload.access).map_err(internal_error)?.filter(|_| upload.size.is_none())
+    else {
         return Ok(());
     };
     let used = owner.used_bytes();
@@ -93,13 +109,19 @@ pub(super) fn check_quota(view: &View<'_>, upload: &UploadRecord, bytes: u64) ->
 }
 
 /// Refuses a new upload if there is no room for it, here or in the cluster.
-pub(super) async fn check_can_begin(uploader: &Uploader, begin: &UploadBegin) -> Result<(), Failure> {
+pub(super) async fn check_can_begin(
+    uploader: &Uploader,
+    begin: &UploadBegin,
+) -> Result<(), Failure> {
     let state = uploader.meta().read().await?;
     let view = state.view();
     if view.upload(begin.upload).map_err(internal_error)?.is_some() {
         return Ok(());
     }
-    let existing = begin.offered_sha256.map(|offered| view.asset_with_content(&offered, &begin.options)).transpose();
+    let existing = begin
+        .offered_sha256
+        .map(|offered| view.asset_with_content(&offered, &begin.options))
+        .transpose();
     let existing = existing.map_err(internal_error)?.flatten();
     // the client sends no bytes then
     if !begin.access.is_confined && existing.as_ref().is_some_and(AssetRecord::is_reusable) {
@@ -116,7 +138,12 @@ pub(super) async fn check_can_begin(uploader: &Uploader, begin: &UploadBegin) ->
 }
 
 /// Refuses an original that the cluster has no room for.
-fn check_cluster_room(uploader: &Uploader, view: &View<'_>, begin: &UploadBegin, bytes: u64) -> Result<(), Failure> {
+fn check_cluster_room(
+    uploader: &Uploader,
+    view: &View<'_>,
+    begin: &UploadBegin,
+    bytes: u64,
+) -> Result<(), Failure> {
     let meta = uploader.meta();
     let Some(layout) = meta.layouts().current(view).map_err(internal_error)? else { return Ok(()) };
     let scheme = begin.redundancy.initial_scheme(layout.width());
@@ -124,13 +151,19 @@ fn check_cluster_room(uploader: &Uploader, view: &View<'_>, begin: &UploadBegin,
 }
 
 /// Refuses `more` bytes if the disk has no room for them in the spool, or for the chunks made from them.
-pub(super) fn check_room(uploader: &Uploader, more: u64, keep_original: bool) -> Result<(), Failure> {
+pub(super) fn check_room(
+    uploader: &Uploader,
+    more: u64,
+    keep_original: bool,
+) -> Result<(), Failure> {
     let options = uploader.options();
     let stored = more.saturating_mul(if keep_original { 3 } else { 2 });
     let limits = [(Some(options.spool_full_percent), more), (options.chunks_full_percent, stored)];
     for (percent, more) in limits.into_iter().filter_map(|(percent, more)| Some((percent?, more))) {
         let full = uploader.spool().is_full(percent, more);
-        if full.map_err(|error| Failure::new(ErrorCode::Internal, "cannot check the spool").because(error))? {
+        if full.map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot check the spool").because(error)
+        })? {
             return Err(Failure::new(ErrorCode::NoSpace, "no room for the upload")
                 .because(format!("it would fill the server's disk above {percent} %"))
                 .hint("free some space; `vsctl df` shows what the trash and purged videos give back, and when"));
@@ -149,9 +182,10 @@ pub(crate) fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
     match (kind, numbers) {
         ("" | "auto", "") => Ok(Redundancy::Auto),
         ("replicate", "") => Ok(Redundancy::Replicate(3)),
-        ("replicate", n) => {
-            n.parse().map(Redundancy::Replicate).map_err(|_| invalid(format!("`{n}` is not a number of replicas")))
-        }
+        ("replicate", n) => n
+            .parse()
+            .map(Redundancy::Replicate)
+            .map_err(|_| invalid(format!("`{n}` is not a number of replicas"))),
         ("erasure", "" | "3+2") => Ok(Redundancy::Erasure),
         _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`"))
             .hint("auto, replicate:N or erasure:3+2")),
@@ -168,7 +202,11 @@ fn title_of(file_name: &str) -> String {
     let name = base_name(file_name);
     let stem = name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem).trim();
     let title = if stem.is_empty() { name.trim() } else { stem };
-    if title.is_empty() { "untitled".to_owned() } else { title.chars().take(TITLE_CHARS_MAX).collect() }
+    if title.is_empty() {
+        "untitled".to_owned()
+    } else {
+        title.chars().take(TITLE_CHARS_MAX).collect()
+    }
 }
 
 pub(super) fn invalid(what: impl Into<String>) -> Failure {
@@ -196,7 +234,11 @@ mod tests {
         assert_eq!(parse_redundancy("replicate:2"), Ok(Redundancy::Replicate(2)));
         assert_eq!(parse_redundancy("erasure:3+2"), Ok(Redundancy::Erasure));
         for bad in ["raid", "replicate:x", "erasure:9+1", "auto:1"] {
-            assert_eq!(parse_redundancy(bad).map_err(|failure| failure.code), Err(ErrorCode::Invalid), "{bad}");
+            assert_eq!(
+                parse_redundancy(bad).map_err(|failure| failure.code),
+                Err(ErrorCode::Invalid),
+                "{bad}"
+            );
         }
     }
 }

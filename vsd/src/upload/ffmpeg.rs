@@ -32,8 +32,7 @@ use vsd_core::upload::{
 use crate::config::MediaConfig;
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other files are not among them.
-const FORMATS: &str =
-    "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,aac,flac,wav,ac3,eac3,asf,mxf";
+const FORMATS: &str = "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,aac,flac,wav,ac3,eac3,asf,mxf";
 /// The first arguments of both programs. They look a minute into a recording for sound that begins late.
 pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
     let protocols = if input.starts_with("http:") { "file,pipe,http,tcp" } else { "file,pipe" };
@@ -96,7 +95,10 @@ impl ChildProcess {
             // ends with the daemon, however that ends
             .args(["--pdeathsig", "KILL", "nice", "-n", "10", "prlimit", "--fsize=0", "--core=0"])
             .arg(format!("--as={}", media.memory_max.0))
-            .arg(format!("--cpu={}", CPU_SECONDS_MAX.min(media.timeout.0.as_secs().saturating_mul(4))))
+            .arg(format!(
+                "--cpu={}",
+                CPU_SECONDS_MAX.min(media.timeout.0.as_secs().saturating_mul(4))
+            ))
             .arg("--")
             .arg(program)
             .args(args)
@@ -129,8 +131,13 @@ impl ChildProcess {
             Ok(ended) => ended,
             Err(_) => self.end().await,
         };
-        let status = ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
-        let messages = timeout(END_GRACE, &mut self.stderr_head).await.ok().and_then(Result::ok).unwrap_or_default();
+        let status =
+            ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
+        let messages = timeout(END_GRACE, &mut self.stderr_head)
+            .await
+            .ok()
+            .and_then(Result::ok)
+            .unwrap_or_default();
         let errors = logged_errors(&messages);
         match status.code() {
             Some(0) if errors.is_empty() => Ok(false),
@@ -139,11 +146,17 @@ impl ChildProcess {
                 tracing::info!(program = %program.display(), why, "a file was read with errors");
                 Ok(true)
             }
-            Some(code) if NOT_STARTED.contains(&code) => {
-                Err(ProcessError::NotRunnable(program_missing(program, &ErrorKind::NotFound.into())))
-            }
-            Some(code) if code != INTERRUPTED || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&errors)) => {
-                Err(ProcessError::Failed(summarize_stderr(if errors.is_empty() { &messages } else { &errors }, source)))
+            Some(code) if NOT_STARTED.contains(&code) => Err(ProcessError::NotRunnable(
+                program_missing(program, &ErrorKind::NotFound.into()),
+            )),
+            Some(code)
+                if code != INTERRUPTED
+                    || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&errors)) =>
+            {
+                Err(ProcessError::Failed(summarize_stderr(
+                    if errors.is_empty() { &messages } else { &errors },
+                    source,
+                )))
             }
             _ => Err(ProcessError::Killed(format!("{} ended with {status}", program.display()))),
         }
@@ -242,7 +255,10 @@ impl ReadDeadline {
         Self { stall: media.stall_timeout.0, total, end: tokio::time::Instant::now() + total }
     }
 
-    pub(crate) async fn read<T>(&self, reading: impl Future<Output = std::io::Result<T>>) -> Result<T, ChildReadError> {
+    pub(crate) async fn read<T>(
+        &self,
+        reading: impl Future<Output = std::io::Result<T>>,
+    ) -> Result<T, ChildReadError> {
         let stall = tokio::time::Instant::now() + self.stall;
         match tokio::time::timeout_at(stall.min(self.end), reading).await {
             Ok(Ok(read)) => Ok(read),
@@ -255,8 +271,9 @@ impl ReadDeadline {
 
 /// The lines that have a level, without it.
 fn logged_errors(messages: &str) -> String {
-    let untagged =
-        |line: &str| LEVEL_TAGS.iter().find_map(|tag| line.split_once(tag)).map(|(a, b)| format!("{a}{b}\n"));
+    let untagged = |line: &str| {
+        LEVEL_TAGS.iter().find_map(|tag| line.split_once(tag)).map(|(a, b)| format!("{a}{b}\n"))
+    };
     messages.lines().filter_map(untagged).collect()
 }
 
@@ -270,7 +287,9 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
     for line in messages.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let line = line.replace(input, "the file").replace(path, "the file");
         let line = match line.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
-            Some((source, text)) => format!("{}: {text}", source.split(" @ ").next().unwrap_or(source)),
+            Some((source, text)) => {
+                format!("{}: {text}", source.split(" @ ").next().unwrap_or(source))
+            }
             None => line,
         };
         if !line.starts_with("Last message repeated") && !lines.contains(&line) {
@@ -286,7 +305,11 @@ const ANSWER_BYTES_MAX: usize = 4 << 20;
 
 /// Probes the file at this URL and plans its tracks.
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
-    let args = [&common_args(input)[..], &["-print_format", "json", "-show_format", "-show_streams", input]].concat();
+    let args = [
+        &common_args(input)[..],
+        &["-print_format", "json", "-show_format", "-show_streams", input],
+    ]
+    .concat();
     plan_media(&output_of(media, &media.ffprobe, &args, input).await?)
         .map_err(|why| ProcessError::Failed(why.to_string()))
 }
@@ -296,7 +319,9 @@ pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion,
         Ok(output) => Ok(FfmpegVersion::parse(&String::from_utf8_lossy(&output))),
         // a wrapper may not know the option
         Err(ProcessError::Failed(_)) => Ok(FfmpegVersion::parse("")),
-        Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => Err(Failure::new(ErrorCode::Internal, why)),
+        Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => {
+            Err(Failure::new(ErrorCode::Internal, why))
+        }
         Err(ProcessError::NotRunnable(failure)) => Err(failure),
     }
 }
@@ -309,7 +334,8 @@ pub(crate) async fn output_of(
 ) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
     let started = ChildProcess::start(media, program, &args, 0, Stdio::null());
-    let mut child = started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
+    let mut child =
+        started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
     let answer = match read(media, &mut child).await {
         Ok(answer) => answer,
         Err(failed) => {
@@ -328,7 +354,9 @@ async fn read(media: &MediaConfig, child: &mut ChildProcess) -> Result<Vec<u8>, 
         let read = deadline.read(child.stdout.read(&mut buffer)).await;
         match read.map_err(|stopped| stopped.to_process_error("the probe"))? {
             0 => return Ok(answer),
-            read if answer.len() + read <= ANSWER_BYTES_MAX => answer.extend_from_slice(&buffer[..read]),
+            read if answer.len() + read <= ANSWER_BYTES_MAX => {
+                answer.extend_from_slice(&buffer[..read])
+            }
             _ => return Err(ProcessError::Failed("the answer of ffprobe is too long".to_owned())),
         }
     }
@@ -350,7 +378,10 @@ mod tests {
     fn a_reason_is_free_of_addresses_and_paths() {
         let messages = "[mov,mp4 @ 0x56194aca] moov atom not found\nfile:/s/x: Invalid data\n    Last message repeated 1 times\n\
                     [mov,mp4 @ 0x56194acae999] moov atom not found\n";
-        assert_eq!(summarize_stderr(messages, "file:/s/x"), "mov,mp4: moov atom not found; the file: Invalid data");
+        assert_eq!(
+            summarize_stderr(messages, "file:/s/x"),
+            "mov,mp4: moov atom not found; the file: Invalid data"
+        );
     }
 
     #[tokio::test]
@@ -360,7 +391,8 @@ mod tests {
             ..MediaConfig::default()
         };
         let mut child =
-            ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0, Stdio::null()).expect("started");
+            ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0, Stdio::null())
+                .expect("started");
         let pid = child.child.id().expect("running");
         let deadline = ReadDeadline::new(&media);
         let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
@@ -371,12 +403,19 @@ mod tests {
 
     #[tokio::test]
     async fn only_errors_of_ffmpeg_count_against_a_file() {
-        let (media, noise) = (MediaConfig::default(), "echo 'Warning: using insecure memory!' >&2; exec ffmpeg \"$@\"");
+        let (media, noise) = (
+            MediaConfig::default(),
+            "echo 'Warning: using insecure memory!' >&2; exec ffmpeg \"$@\"",
+        );
         let run = async |format: &str| {
-            let common = common_args("").map(|arg| if arg == FORMATS { "s16le" } else { arg }).join(" ");
-            let line = format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
-            let args: Vec<_> = ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
-            let mut child = ChildProcess::start(&media, Path::new("bash"), &args, 0, Stdio::null()).expect("started");
+            let common =
+                common_args("").map(|arg| if arg == FORMATS { "s16le" } else { arg }).join(" ");
+            let line =
+                format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
+            let args: Vec<_> =
+                ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
+            let mut child = ChildProcess::start(&media, Path::new("bash"), &args, 0, Stdio::null())
+                .expect("started");
             child.finish(Path::new("bash"), "/dev/zero", None).await
         };
         assert!(matches!(run("s16le").await, Ok(false)));
@@ -392,10 +431,19 @@ mod tests {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         let target = scratch.path().join("x");
         let args = ["-c".to_owned(), format!("echo secret > {}", target.display())];
-        let mut child =
-            ChildProcess::start(&MediaConfig::default(), Path::new("bash"), &args, 0, Stdio::null()).expect("started");
+        let mut child = ChildProcess::start(
+            &MediaConfig::default(),
+            Path::new("bash"),
+            &args,
+            0,
+            Stdio::null(),
+        )
+        .expect("started");
         let ended = child.finish(Path::new("bash"), "x", None).await;
-        assert!(matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))), "{ended:?}");
+        assert!(
+            matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))),
+            "{ended:?}"
+        );
         assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);
     }
 }

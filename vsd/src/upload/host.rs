@@ -44,7 +44,10 @@ impl DaemonUploadHost {
 
     /// What ffmpeg reads the spooled video from.
     async fn input(&self) -> Result<&str, Failure> {
-        let opened = self.input.get_or_try_init(|| SpoolInput::open(self.uploader.spool(), self.upload)).await;
+        let opened = self
+            .input
+            .get_or_try_init(|| SpoolInput::open(self.uploader.spool(), self.upload))
+            .await;
         Ok(&opened.map_err(|error| spool::spool_error(&error))?.url)
     }
 
@@ -95,17 +98,23 @@ impl UploadHost for DaemonUploadHost {
     }
 
     fn is_spooled(&self, bytes: u64) -> Result<bool, Failure> {
-        self.uploader.spool().has_durable(self.upload, bytes).map_err(|error| spool::spool_error(&error))
+        self.uploader
+            .spool()
+            .has_durable(self.upload, bytes)
+            .map_err(|error| spool::spool_error(&error))
     }
 
     fn check_spool_space(&self, more: u64) -> Result<(), Failure> {
         let percent = self.uploader.options().spool_full_percent;
         let looked = self.uploader.spool().is_full(percent, more);
-        match looked.map_err(|error| Failure::new(ErrorCode::Internal, "cannot check the spool").because(error))? {
-            true => Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here").because(format!(
-                "its original would fill the disk of {}'s spool above {percent} %",
-                self.uploader.node()
-            ))),
+        match looked.map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot check the spool").because(error)
+        })? {
+            true => Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here")
+                .because(format!(
+                    "its original would fill the disk of {}'s spool above {percent} %",
+                    self.uploader.node()
+                ))),
             false => Ok(()),
         }
     }
@@ -135,13 +144,23 @@ impl UploadHost for DaemonUploadHost {
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        probe(&self.uploader.options().media, self.input().await.map_err(ProcessError::NotRunnable)?).await
+        probe(
+            &self.uploader.options().media,
+            self.input().await.map_err(ProcessError::NotRunnable)?,
+        )
+        .await
     }
 
-    async fn start_process(&self, plan: &MediaPlan, tracks: &[TrackPlan]) -> Result<Ffmpeg, Failure> {
+    async fn start_process(
+        &self,
+        plan: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> Result<Ffmpeg, Failure> {
         let (ffmpeg, input) = (&self.uploader.inner.ffmpeg, self.input().await?);
         let version = ffmpeg.version().await?;
-        ffmpeg.run(pass_args(input, plan, tracks, version), tracks.len(), input, Stdio::null()).await
+        ffmpeg
+            .run(pass_args(input, plan, tracks, version), tracks.len(), input, Stdio::null())
+            .await
     }
 }
 
@@ -161,14 +180,19 @@ impl TrackHost for DaemonUploadHost {
     fn on_event(&self, event: UploadEvent<'_>) {
         let upload = self.upload;
         match event {
-            UploadEvent::StageStarted { stage, copies, quorum } => self.report_stage(stage, copies, quorum),
-            UploadEvent::Listed(video) => self.report(|progress| progress.video = Some(video)),
-            UploadEvent::Progress(done) => self.report(|progress| progress.done = done.min(progress.total)),
-            UploadEvent::TracksFinished(count) => {
-                self.report(|progress| progress.tracks_done = u32::try_from(count).unwrap_or(u32::MAX))
+            UploadEvent::StageStarted { stage, copies, quorum } => {
+                self.report_stage(stage, copies, quorum)
             }
+            UploadEvent::Listed(video) => self.report(|progress| progress.video = Some(video)),
+            UploadEvent::Progress(done) => {
+                self.report(|progress| progress.done = done.min(progress.total))
+            }
+            UploadEvent::TracksFinished(count) => self
+                .report(|progress| progress.tracks_done = u32::try_from(count).unwrap_or(u32::MAX)),
             UploadEvent::GroupAttempted(waits) => {
-                if waits.is_some() || self.uploader.watch_progress(upload).borrow().waiting.is_some() {
+                if waits.is_some()
+                    || self.uploader.watch_progress(upload).borrow().waiting.is_some()
+                {
                     self.report(|progress| progress.waiting = waits.cloned());
                 }
             }
@@ -180,8 +204,12 @@ impl TrackHost for DaemonUploadHost {
                 tracing::warn!(%upload, %failure, "leaving the upload to other nodes");
                 self.report(|progress| progress.waiting = Some(failure.clone()));
             }
-            UploadEvent::OwnershipLost => tracing::info!(%upload, "another node has taken over the upload"),
-            UploadEvent::LeaseNotRenewed(failure) => tracing::debug!(%upload, %failure, "cannot renew the lease"),
+            UploadEvent::OwnershipLost => {
+                tracing::info!(%upload, "another node has taken over the upload")
+            }
+            UploadEvent::LeaseNotRenewed(failure) => {
+                tracing::debug!(%upload, %failure, "cannot renew the lease")
+            }
             UploadEvent::CommandRefused(failure) => {
                 tracing::error!(%upload, %failure, "the result of the upload was refused")
             }

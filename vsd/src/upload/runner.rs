@@ -42,11 +42,20 @@ impl FfmpegRunner {
         stdin: Stdio,
     ) -> Result<Ffmpeg, Failure> {
         let (media, version) = (&self.media, self.version().await?);
-        let args: Vec<_> = ["-nostdin"].into_iter().chain(common_args(source)).map(str::to_owned).chain(args).collect();
+        let args: Vec<_> = ["-nostdin"]
+            .into_iter()
+            .chain(common_args(source))
+            .map(str::to_owned)
+            .chain(args)
+            .collect();
         let started = ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin);
         let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
-        let outputs =
-            child.outputs.drain(..).map(|pipe| ReaderStream::with_capacity(pipe, READ_BYTES)).enumerate().collect();
+        let outputs = child
+            .outputs
+            .drain(..)
+            .map(|pipe| ReaderStream::with_capacity(pipe, READ_BYTES))
+            .enumerate()
+            .collect();
         Ok(Ffmpeg {
             child,
             deadline: ReadDeadline::new(media),
@@ -71,15 +80,19 @@ impl Encoder for FfmpegRunner {
         mut input: mpsc::Receiver<Bytes>,
         output_args: &str,
     ) -> Result<Ffmpeg, Failure> {
-        let piped = pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
-        let (mut sender, stdin) = piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
+        let piped =
+            pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
+        let (mut sender, stdin) =
+            piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
         // ends with the input or with the process
         tokio::spawn(async move {
             while let Some(bytes) = input.next().await
                 && sender.write_all(&bytes).await.is_ok()
             {}
         });
-        let args = format!("{input_args} -i {STDIN} -map_metadata -1 {output_args} pipe:{FIRST_OUTPUT_FD}");
+        let args = format!(
+            "{input_args} -i {STDIN} -map_metadata -1 {output_args} pipe:{FIRST_OUTPUT_FD}"
+        );
         self.run(args.split_whitespace().map(str::to_owned).collect(), 1, STDIN, stdin.into()).await
     }
 }
@@ -97,7 +110,8 @@ pub(crate) struct Ffmpeg {
 
 impl Program for Ffmpeg {
     async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
-        let next = async { self.outputs.next().await.map(|(at, read)| Ok((at, read?))).transpose() };
+        let next =
+            async { self.outputs.next().await.map(|(at, read)| Ok((at, read?))).transpose() };
         self.deadline.read(next).await.map_err(|stopped| stopped.to_process_error("ffmpeg"))
     }
 

@@ -27,7 +27,9 @@ use vsd_core::{
 };
 
 use super::{
-    begin::{access_of, begin_command, check_can_begin, check_quota, check_room, invalid, upload_id},
+    begin::{
+        access_of, begin_command, check_can_begin, check_quota, check_room, invalid, upload_id,
+    },
     ffmpeg::check_programs,
     sessions::{LiveSession, Uploader},
     spool::{SYNC_BYTES, SpoolFile, blocking},
@@ -75,7 +77,8 @@ impl UploadService {
         check_programs(&self.uploader.options().media)?;
         check_can_begin(&self.uploader, &begin).await?;
         // the first upload into a new library may be quicker than the leader's own upgrade, and needs it for its sidecars
-        let step = next_upgrade_step(self.uploader.meta().local().tables()).map_err(internal_error)?;
+        let step =
+            next_upgrade_step(self.uploader.meta().local().tables()).map_err(internal_error)?;
         if let Some(step) = step {
             self.uploader.meta().change(CommandOrigin::Node, step, false).await?;
         }
@@ -91,8 +94,11 @@ impl UploadService {
         others.nodes.retain(|node| node.id != self.uploader.node().0);
         let uploaders = addrs_with_role(&others, Role::Uploader);
         if uploaders.is_empty() {
-            return Err(Failure::new(ErrorCode::Conflict, "no node with the role `uploader` is up")
-                .hint("see their roles: `vsctl node ls`"));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "no node with the role `uploader` is up",
+            )
+            .hint("see their roles: `vsctl node ls`"));
         }
         let begin = |client: Client, request| async move { client.upload().begin(request).await };
         Ok(FailoverClient::new(uploaders)
@@ -116,9 +122,16 @@ impl UploadService {
         let view = state.view();
         let record = find_record(&view, upload)?;
         if record.node != self.uploader.node() {
-            let addr = view.node(record.node).map_err(internal_error)?.map(|node| node.spec.addr).unwrap_or_default();
-            return Err(Failure::new(ErrorCode::Conflict, format!("the upload's spool is on {}", record.node))
-                .hint(format!("go on there with `--endpoint {addr}`")));
+            let addr = view
+                .node(record.node)
+                .map_err(internal_error)?
+                .map(|node| node.spec.addr)
+                .unwrap_or_default();
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("the upload's spool is on {}", record.node),
+            )
+            .hint(format!("go on there with `--endpoint {addr}`")));
         }
         match record.phase {
             UploadPhase::Receiving => Ok(record),
@@ -138,13 +151,23 @@ impl UploadService {
         let live = self.uploader.live(upload);
         let replaced = live.take_over();
         let (queue, queued) = mpsc::channel(PIECES_QUEUED);
-        let writer = tokio::spawn(write_pieces(self.clone(), record.clone(), live, queued, acks, replaced.clone()));
+        let writer = tokio::spawn(write_pieces(
+            self.clone(),
+            record.clone(),
+            live,
+            queued,
+            acks,
+            replaced.clone(),
+        ));
         let mut next = Some(first);
         while let Some(piece) = next {
             if piece.data.len() > APPEND_BYTES_MAX {
                 drop(queue);
                 let _ = writer.await;
-                return Err(invalid(format!("a piece of {} bytes; {APPEND_BYTES_MAX} are allowed", piece.data.len())));
+                return Err(invalid(format!(
+                    "a piece of {} bytes; {APPEND_BYTES_MAX} are allowed",
+                    piece.data.len()
+                )));
             }
             if queue.send((piece.offset, piece.data)).await.is_err() {
                 break;
@@ -180,7 +203,9 @@ impl UploadService {
         let mut file = live.file.lock().await;
         // read under the lock, since another call may have finished the upload
         let record = match self.receiving(upload).await {
-            Err(failure) if failure.code == ErrorCode::Conflict => return self.session(upload).await,
+            Err(failure) if failure.code == ErrorCode::Conflict => {
+                return self.session(upload).await;
+            }
             record => record?,
         };
         let spooled = self.open(&mut file, upload).await?;
@@ -194,13 +219,18 @@ impl UploadService {
         }
         if !request.sha256.is_empty() && request.sha256 != sha256.0 {
             return Err(self
-                .refuse(&record, ErrorCode::Integrity, "the received bytes differ from those that were sent")
+                .refuse(
+                    &record,
+                    ErrorCode::Integrity,
+                    "the received bytes differ from those that were sent",
+                )
                 .await);
         }
         if bytes == 0 {
             return Err(self.refuse(&record, ErrorCode::MediaRejected, "the file is empty").await);
         }
-        let sidecar = |sent: v1::Sidecar| Sidecar { data: sent.data.into(), language: sent.language };
+        let sidecar =
+            |sent: v1::Sidecar| Sidecar { data: sent.data.into(), language: sent.language };
         let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar).collect();
         sidecar_tracks(&sidecars, 0)?;
         let spool = self.uploader.spool().clone();
@@ -236,7 +266,11 @@ impl UploadService {
     }
 
     /// The spool file, opened if necessary.
-    async fn open<'a>(&self, file: &'a mut Option<SpoolFile>, upload: UploadId) -> Result<&'a mut SpoolFile, Failure> {
+    async fn open<'a>(
+        &self,
+        file: &'a mut Option<SpoolFile>,
+        upload: UploadId,
+    ) -> Result<&'a mut SpoolFile, Failure> {
         if file.is_none() {
             let spool = self.uploader.spool().clone();
             *file = Some(blocking(move || spool.open(upload)).await?);
@@ -252,7 +286,9 @@ impl UploadService {
         let view = state.view();
         let wanted = text.replace('-', "").to_ascii_lowercase();
         if wanted.len() < ID_PREFIX_MIN {
-            return Err(invalid(format!("`{text}` is too short for an id; give at least {ID_PREFIX_MIN} characters")));
+            return Err(invalid(format!(
+                "`{text}` is too short for an id; give at least {ID_PREFIX_MIN} characters"
+            )));
         }
         let mut found = Vec::new();
         let mut after = None;
@@ -261,14 +297,20 @@ impl UploadService {
             let Some(last) = page.last() else { break };
             after = Some(last.id);
             found.extend(
-                page.iter().filter(|r| is_own(r) && r.id.0.simple().to_string().starts_with(&wanted)).map(|r| r.id),
+                page.iter()
+                    .filter(|r| is_own(r) && r.id.0.simple().to_string().starts_with(&wanted))
+                    .map(|r| r.id),
             );
         }
         match found.as_slice() {
             [one] => Ok(*one),
-            [] => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{text}`")).hint("vsctl session ls --all")),
+            [] => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{text}`"))
+                .hint("vsctl session ls --all")),
             many => {
-                let failure = Failure::new(ErrorCode::Ambiguous, format!("`{text}` names {} uploads", many.len()));
+                let failure = Failure::new(
+                    ErrorCode::Ambiguous,
+                    format!("`{text}` names {} uploads", many.len()),
+                );
                 Err(many.iter().take(10).fold(failure, Failure::because))
             }
         }
@@ -294,7 +336,9 @@ impl UploadService {
                 }
             };
             let over = is_over(session.state());
-            if last_sent.as_ref() != Some(&session) && to.send(Ok(session.clone())).await.is_err() || over {
+            if last_sent.as_ref() != Some(&session) && to.send(Ok(session.clone())).await.is_err()
+                || over
+            {
                 return;
             }
             last_sent = Some(session);
@@ -302,7 +346,8 @@ impl UploadService {
                 // the end of the processing closes the channel, and is told at once
                 let mut until_end = progress.clone();
                 if until_end.has_changed().is_ok() {
-                    let _ = tokio::time::timeout(WATCH_INTERVAL, until_end.wait_for(|_| false)).await;
+                    let _ =
+                        tokio::time::timeout(WATCH_INTERVAL, until_end.wait_for(|_| false)).await;
                 } else {
                     tokio::time::sleep(WATCH_INTERVAL).await;
                 }
@@ -350,9 +395,13 @@ async fn write_pieces(
         expected = Some(file.written + data.len() as u64);
         let is_due = synced_at.elapsed() >= SYNC_INTERVAL;
         let wrote = blocking(move || {
-            let done = file
-                .append(&data)
-                .and_then(|()| if is_due || file.written - file.synced >= SYNC_BYTES { file.sync() } else { Ok(()) });
+            let done = file.append(&data).and_then(|()| {
+                if is_due || file.written - file.synced >= SYNC_BYTES {
+                    file.sync()
+                } else {
+                    Ok(())
+                }
+            });
             Ok((file, done))
         });
         let (file, done) = wrote.await?;
@@ -361,8 +410,11 @@ async fn write_pieces(
         if let Err(error) = done {
             // bytes since the last sync are undefined: the next open truncates them
             *guard = None;
-            let code =
-                if error.kind() == std::io::ErrorKind::StorageFull { ErrorCode::NoSpace } else { ErrorCode::Internal };
+            let code = if error.kind() == std::io::ErrorKind::StorageFull {
+                ErrorCode::NoSpace
+            } else {
+                ErrorCode::Internal
+            };
             return Err(Failure::new(code, "cannot write to the spool").because(error));
         }
         if at_sync {
@@ -374,7 +426,9 @@ async fn write_pieces(
                 alive = service.renew(&record).await;
                 renewed = tokio::time::Instant::now();
             }
-            let alive = alive.and_then(|()| check_quota(&service.uploader.meta().local().view(), &record, synced));
+            let alive = alive.and_then(|()| {
+                check_quota(&service.uploader.meta().local().view(), &record, synced)
+            });
             if let Err(failure) = alive.and_then(|()| check_room(&service.uploader, 0, false)) {
                 ended = Err(failure);
                 break;
@@ -402,10 +456,14 @@ async fn write_pieces(
 
 fn offset_error(offset: u64, file: &SpoolFile, size: Option<u64>) -> Failure {
     match size {
-        Some(size) if offset == file.written => {
-            Failure::new(ErrorCode::Invalid, format!("the file is longer than the {size} bytes that were announced"))
-        }
-        _ => Failure::new(ErrorCode::WrongOffset, format!("the upload is at {}, not at {offset}", file.written)),
+        Some(size) if offset == file.written => Failure::new(
+            ErrorCode::Invalid,
+            format!("the file is longer than the {size} bytes that were announced"),
+        ),
+        _ => Failure::new(
+            ErrorCode::WrongOffset,
+            format!("the upload is at {}, not at {offset}", file.written),
+        ),
     }
 }
 
@@ -414,7 +472,10 @@ impl Upload for UploadService {
     type AppendStream = ReplyStream<v1::AppendResponse>;
     type WatchStream = ReplyStream<v1::Session>;
 
-    async fn begin(&self, request: Request<v1::BeginRequest>) -> Result<Response<v1::BeginResponse>, Status> {
+    async fn begin(
+        &self,
+        request: Request<v1::BeginRequest>,
+    ) -> Result<Response<v1::BeginResponse>, Status> {
         let session = self.begin_session(request.into_inner()).await.map_err(status)?;
         Ok(Response::new(v1::BeginResponse { session: Some(session) }))
     }
@@ -427,7 +488,10 @@ impl Upload for UploadService {
         let (acks, answers) = mpsc::channel(64);
         let service = self.clone();
         tokio::spawn(REQUEST.scope(this_request(), async move {
-            let Ok(Ok(Some(first))) = tokio::time::timeout(APPEND_IDLE, pieces.message()).await else { return };
+            let Ok(Ok(Some(first))) = tokio::time::timeout(APPEND_IDLE, pieces.message()).await
+            else {
+                return;
+            };
             if let Err(failure) = service.append_all(first, pieces, acks.clone()).await {
                 let _ = acks.send(Err(status(failure))).await;
             }
@@ -435,24 +499,37 @@ impl Upload for UploadService {
         Ok(Response::new(Box::pin(ReceiverStream::new(answers))))
     }
 
-    async fn finish(&self, request: Request<v1::FinishRequest>) -> Result<Response<v1::Session>, Status> {
+    async fn finish(
+        &self,
+        request: Request<v1::FinishRequest>,
+    ) -> Result<Response<v1::Session>, Status> {
         reply(self.finish_session(request.into_inner()).await)
     }
 
-    async fn watch(&self, request: Request<v1::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
+    async fn watch(
+        &self,
+        request: Request<v1::WatchRequest>,
+    ) -> Result<Response<Self::WatchStream>, Status> {
         let upload = self.find(&request.into_inner().upload).await.map_err(status)?;
         let (to, answers) = mpsc::channel(4);
         tokio::spawn(self.clone().watch_session(upload, to));
         Ok(Response::new(Box::pin(ReceiverStream::new(answers))))
     }
 
-    async fn abort(&self, request: Request<v1::SessionRef>) -> Result<Response<v1::Session>, Status> {
+    async fn abort(
+        &self,
+        request: Request<v1::SessionRef>,
+    ) -> Result<Response<v1::Session>, Status> {
         let origin = command_origin(&request)?;
         let request = request.into_inner();
         let abort = async {
             let upload = self.find(&request.upload).await?;
             if !request.dry_run {
-                self.uploader.meta().propose_for(origin, Command::UploadAbort { upload }).await?.into_result()?;
+                self.uploader
+                    .meta()
+                    .propose_for(origin, Command::UploadAbort { upload })
+                    .await?
+                    .into_result()?;
                 self.uploader.discard(upload);
             }
             self.session(upload).await
@@ -475,9 +552,13 @@ impl Upload for UploadService {
                 let page = view.uploads(after, PAGE_ITEMS_MAX).map_err(internal_error)?;
                 let Some(last) = page.last() else { return Ok(answer) };
                 after = Some(last.id);
-                for record in page.iter().filter(|record| is_own(record) && (request.all || !record.is_over())) {
+                for record in page
+                    .iter()
+                    .filter(|record| is_own(record) && (request.all || !record.is_over()))
+                {
                     if answer.items.len() >= limit {
-                        answer.next_page_token = answer.items.last().map(|s| s.upload.clone()).unwrap_or_default();
+                        answer.next_page_token =
+                            answer.items.last().map(|s| s.upload.clone()).unwrap_or_default();
                         return Ok(answer);
                     }
                     answer.items.push(self.uploader.describe_session(&view, record)?);
@@ -529,5 +610,8 @@ fn is_over(state: v1::SessionState) -> bool {
 
 fn find_record(view: &View<'_>, upload: UploadId) -> Result<UploadRecord, Failure> {
     let found = view.upload(upload).map_err(internal_error)?;
-    found.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no upload {upload}")).hint("vsctl session ls --all"))
+    found.ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no upload {upload}"))
+            .hint("vsctl session ls --all")
+    })
 }

@@ -20,10 +20,13 @@ use vsd_core::storage::cipher::KeyRing;
 use vsd_core::{
     meta::{
         View,
-        table::{ClusterTime, IngestStatus, Role, SettingName, UploadEnd, UploadPhase, UploadRecord},
+        table::{
+            ClusterTime, IngestStatus, Role, SettingName, UploadEnd, UploadPhase, UploadRecord,
+        },
     },
     upload::{
-        lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX, track_plan::source_warnings,
+        lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX,
+        track_plan::source_warnings,
     },
 };
 
@@ -191,7 +194,11 @@ impl Uploader {
         lock(&self.inner.live).entry(upload).or_insert_with(fresh).clone()
     }
 
-    pub(crate) fn update_progress(&self, upload: UploadId, change: impl FnOnce(&mut UploadProgress)) {
+    pub(crate) fn update_progress(
+        &self,
+        upload: UploadId,
+        change: impl FnOnce(&mut UploadProgress),
+    ) {
         self.live(upload).progress.send_modify(change);
     }
 
@@ -200,10 +207,18 @@ impl Uploader {
     }
 
     /// What a client sees of a session.
-    pub(crate) fn describe_session(&self, view: &View<'_>, record: &UploadRecord) -> Result<v1::Session, Failure> {
+    pub(crate) fn describe_session(
+        &self,
+        view: &View<'_>,
+        record: &UploadRecord,
+    ) -> Result<v1::Session, Failure> {
         let live = lock(&self.inner.live).get(&record.id).cloned();
         let progress = live.as_ref().map(|live| live.progress.borrow().clone()).unwrap_or_default();
-        let addr = view.node(record.node).map_err(internal_error)?.map(|node| node.spec.addr).unwrap_or_default();
+        let addr = view
+            .node(record.node)
+            .map_err(internal_error)?
+            .map(|node| node.spec.addr)
+            .unwrap_or_default();
         let mut session = v1::Session {
             upload: record.id.to_string(),
             state: progress.state.into(),
@@ -212,7 +227,8 @@ impl Uploader {
             file_name: record.file_name.clone(),
             title: record.title.clone(),
             size: record.size.unwrap_or(0),
-            durable_offset: live.map_or_else(|| self.inner.spool.offset(record.id), |live| *live.offset.borrow()),
+            durable_offset: live
+                .map_or_else(|| self.inner.spool.offset(record.id), |live| *live.offset.borrow()),
             done: progress.done,
             total: progress.total,
             unit: progress.unit.to_owned(),
@@ -227,8 +243,9 @@ impl Uploader {
         match &record.phase {
             UploadPhase::Receiving => {
                 session.state = SessionState::Receiving.into();
-                let expiry =
-                    record.last_active.plus_ms(view.setting(SettingName::UploadExpiry).map_err(internal_error)?);
+                let expiry = record
+                    .last_active
+                    .plus_ms(view.setting(SettingName::UploadExpiry).map_err(internal_error)?);
                 session.expires_at_ms = to_wall_ms(view, expiry)?;
             }
             UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes } => {
@@ -311,22 +328,30 @@ fn fill_outcome(
     let (state, failure) = match end {
         UploadEnd::Ready | UploadEnd::Duplicate { .. } => (SessionState::Ready, None),
         UploadEnd::Unplayable { reason } => {
-            let code = if reason.starts_with(NO_SPACE_PREFIX) { ErrorCode::NoSpace } else { ErrorCode::MediaRejected };
+            let code = if reason.starts_with(NO_SPACE_PREFIX) {
+                ErrorCode::NoSpace
+            } else {
+                ErrorCode::MediaRejected
+            };
             (SessionState::Failed, Some((code, reason.clone())))
         }
-        UploadEnd::Failed { code, reason } => {
-            (SessionState::Rejected, Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string())))
-        }
+        UploadEnd::Failed { code, reason } => (
+            SessionState::Rejected,
+            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string())),
+        ),
         UploadEnd::Aborted => (SessionState::Aborted, None),
-        UploadEnd::Expired => {
-            (SessionState::Aborted, Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned())))
-        }
+        UploadEnd::Expired => (
+            SessionState::Aborted,
+            Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned())),
+        ),
     };
     session.state = state.into();
     session.done = session.total;
     session.failure = failure.map(|(code, reason)| {
         let what = match code {
-            _ if state == SessionState::Failed => "the video has no playable tracks; its original is stored",
+            _ if state == SessionState::Failed => {
+                "the video has no playable tracks; its original is stored"
+            }
             ErrorCode::Conflict => "the library has this file already",
             ErrorCode::NotFound => "the upload has expired",
             ErrorCode::NoSpace => "no room for the upload",
@@ -336,7 +361,8 @@ fn fill_outcome(
     });
     session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });
     session.restored = *end == UploadEnd::Duplicate { restored: true };
-    if !matches!(end, UploadEnd::Ready | UploadEnd::Unplayable { .. } | UploadEnd::Duplicate { .. }) {
+    if !matches!(end, UploadEnd::Ready | UploadEnd::Unplayable { .. } | UploadEnd::Duplicate { .. })
+    {
         return Ok(());
     }
     session.video = record.video.to_string();
@@ -344,17 +370,26 @@ fn fill_outcome(
         session.title = video.title;
     }
     if let Some(asset) = view.asset(record.asset).map_err(internal_error)? {
-        let room = view.layout(asset.placement_epoch).map_err(internal_error)?.map_or(0, |layout| layout.width());
+        let room = view
+            .layout(asset.placement_epoch)
+            .map_err(internal_error)?
+            .map_or(0, |layout| layout.width());
         session.logical_bytes = asset.track_bytes();
         session.physical_bytes = asset.physical_bytes(room);
         session.duration_ms = duration_ms(&asset);
         session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
         session.size = asset.bytes;
         session.missing_ms = asset.missing_ms();
-        session.warnings =
-            asset.source.iter().filter(|_| state == SessionState::Ready).flat_map(source_warnings).collect();
-        let sidecars =
-            asset.tracks.iter().filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+        session.warnings = asset
+            .source
+            .iter()
+            .filter(|_| state == SessionState::Ready)
+            .flat_map(source_warnings)
+            .collect();
+        let sidecars = asset
+            .tracks
+            .iter()
+            .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
         session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
         if asset.status == IngestStatus::Processing {
             session.state = SessionState::Processing.into();

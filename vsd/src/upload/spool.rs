@@ -87,7 +87,9 @@ impl Spool {
 
     /// Whether an upload here is plain, or has another key than the current one.
     pub(crate) fn needs_old_key(&self, upload: UploadId) -> bool {
-        !self.cipher(upload).is_ok_and(|cipher| self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
+        !self
+            .cipher(upload)
+            .is_ok_and(|cipher| self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
     }
 
     pub(crate) fn read(&self, upload: UploadId, at: u64, bytes: usize) -> io::Result<Bytes> {
@@ -146,7 +148,9 @@ impl Spool {
         if let Some(cipher) = &mut cipher {
             synced = cipher.truncate(synced)?;
         }
-        let open = |path: &Path| OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path);
+        let open = |path: &Path| {
+            OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)
+        };
         let file = open(&self.path(upload))?;
         let marker = open(&self.marker(upload))?;
         file.set_len(synced)?;
@@ -166,7 +170,11 @@ impl Spool {
             OpenOptions::new().write(true).open(self.path(upload))?.set_len(bytes)?;
         }
         if bytes > 0
-            && self.cipher(upload)?.map(|mut cipher| cipher.truncate(bytes)).transpose()?.is_some_and(|end| end < bytes)
+            && self
+                .cipher(upload)?
+                .map(|mut cipher| cipher.truncate(bytes))
+                .transpose()?
+                .is_some_and(|end| end < bytes)
         {
             return Ok(false);
         }
@@ -177,7 +185,9 @@ impl Spool {
 
     /// Removes the files of an upload, if there are any.
     pub(crate) fn remove(&self, upload: UploadId) {
-        for path in [self.sidecars(upload), self.path(upload), self.marker(upload), self.tags(upload)] {
+        for path in
+            [self.sidecars(upload), self.path(upload), self.marker(upload), self.tags(upload)]
+        {
             if let Err(error) = remove_if_exists(&path) {
                 tracing::warn!(%error, path = %path.display(), "cannot remove a spool file");
             }
@@ -187,8 +197,10 @@ impl Spool {
     /// The uploads that have files here.
     pub(crate) fn uploads(&self) -> io::Result<Vec<UploadId>> {
         let name = |entry: io::Result<fs::DirEntry>| entry.ok()?.file_name().into_string().ok();
-        let mut uploads: Vec<UploadId> =
-            fs::read_dir(&self.dir)?.filter_map(name).filter_map(|name| name.split('.').next()?.parse().ok()).collect();
+        let mut uploads: Vec<UploadId> = fs::read_dir(&self.dir)?
+            .filter_map(name)
+            .filter_map(|name| name.split('.').next()?.parse().ok())
+            .collect();
         uploads.sort_unstable();
         uploads.dedup();
         Ok(uploads)
@@ -245,7 +257,8 @@ fn read_at(file: &File, cipher: Option<&SpoolCipher>, into: &mut [u8], at: u64) 
 }
 
 fn remove_if_exists(path: &Path) -> io::Result<()> {
-    fs::remove_file(path).or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
+    fs::remove_file(path)
+        .or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }
 
 /// Runs file work off the threads that serve tasks.
@@ -259,7 +272,11 @@ pub(crate) async fn blocking<T: Send + 'static>(
 }
 
 pub(crate) fn spool_error(error: &io::Error) -> Failure {
-    let code = if error.kind() == ErrorKind::StorageFull { ErrorCode::NoSpace } else { ErrorCode::Internal };
+    let code = if error.kind() == ErrorKind::StorageFull {
+        ErrorCode::NoSpace
+    } else {
+        ErrorCode::Internal
+    };
     Failure::new(code, "cannot use the spool").because(error)
 }
 
@@ -267,7 +284,9 @@ pub(crate) fn spool_error(error: &io::Error) -> Failure {
 fn read_marker(path: &Path) -> io::Result<Option<u64>> {
     let mut bytes = [0; 12];
     match File::open(path).and_then(|mut file| file.read_exact(&mut bytes)) {
-        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::UnexpectedEof) => return Ok(Some(0)),
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::UnexpectedEof) => {
+            return Ok(Some(0));
+        }
         read => read?,
     }
     let (length, crc) = bytes.split_at(8);
@@ -304,7 +323,8 @@ mod tests {
     #[test]
     fn an_encrypted_upload_reads_back_at_any_offset_and_not_once_it_is_changed() {
         let scratch = tempfile::tempdir().expect("a scratch folder");
-        let (spool, upload) = (Spool::new(scratch.path().to_owned(), keys()), UploadId::from_random([3; 16]));
+        let (spool, upload) =
+            (Spool::new(scratch.path().to_owned(), keys()), UploadId::from_random([3; 16]));
         let plain: Vec<u8> = (0..200_000_u32).flat_map(u32::to_le_bytes).collect();
         for piece in [&plain[..1], &plain[1..70_000], &plain[70_000..]] {
             let mut file = spool.open(upload).expect("opened");
@@ -314,8 +334,13 @@ mod tests {
                 .expect("written");
         }
         assert_eq!(spool.open(upload).expect("opened").sha256(), Hash::of(&plain));
-        for (at, bytes) in [(0, plain.len()), (1, 1), (69_999, 2), (332_143, 300_000), (plain.len(), 0)] {
-            assert!(spool.read(upload, at as u64, bytes).expect("read") == plain[at..at + bytes], "{at}");
+        for (at, bytes) in
+            [(0, plain.len()), (1, 1), (69_999, 2), (332_143, 300_000), (plain.len(), 0)]
+        {
+            assert!(
+                spool.read(upload, at as u64, bytes).expect("read") == plain[at..at + bytes],
+                "{at}"
+            );
         }
         let mut stored = fs::read(spool.path(upload)).expect("read");
         assert!(stored.chunks(16).zip(plain.chunks(16)).all(|(stored, plain)| stored != plain));
@@ -350,10 +375,14 @@ mod tests {
         assert!(!spool.has_durable(upload, 16).expect("looked at"), "it is not synced");
         file.sync().expect("synced");
         assert!(
-            spool.has_durable(upload, 16).expect("looked at") && !spool.has_durable(upload, 17).expect("looked at")
+            spool.has_durable(upload, 16).expect("looked at")
+                && !spool.has_durable(upload, 17).expect("looked at")
         );
         fs::write(scratch.path().join(format!("{upload}.synced")), [9; 12]).expect("damaged");
-        assert!(spool.has_durable(upload, 7).expect("looked at"), "what lies behind it goes, and it is there");
+        assert!(
+            spool.has_durable(upload, 7).expect("looked at"),
+            "what lies behind it goes, and it is there"
+        );
         assert_eq!(spool.offset(upload), 0, "a damaged marker promises nothing");
         spool.remove(upload);
         assert_eq!(spool.uploads().expect("listed"), []);

@@ -127,13 +127,17 @@ impl SpoolCipher {
         while !into.is_empty() {
             let Entry { end, salt, tag } = self.entry(nth)?;
             let from_start = |offset: u64| {
-                usize::try_from(offset.checked_sub(start)?).ok().filter(|bytes| *bytes <= MESSAGE_BYTES_MAX)
+                usize::try_from(offset.checked_sub(start)?)
+                    .ok()
+                    .filter(|bytes| *bytes <= MESSAGE_BYTES_MAX)
             };
             message.resize(from_start(end).ok_or_else(damaged)?, 0);
             file.read_exact_at(&mut message, start)?;
             let is_sound = self.key.decrypt(&self.name(start, salt), tag, &mut message);
-            let mut wanted =
-                from_start(at).and_then(|skipped| message.get(skipped..)).filter(|_| is_sound).ok_or_else(damaged)?;
+            let mut wanted = from_start(at)
+                .and_then(|skipped| message.get(skipped..))
+                .filter(|_| is_sound)
+                .ok_or_else(damaged)?;
             let copied = wanted.read(into)?;
             (into, at, start, nth) = (&mut into[copied..], end, end, nth + 1);
         }

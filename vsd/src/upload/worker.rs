@@ -68,11 +68,20 @@ impl Uploader {
     async fn scan_spool(&self) -> Result<(), Failure> {
         let found = {
             let state = self.meta().read().await?;
-            tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node())).map_err(internal_error)?
+            tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node()))
+                .map_err(internal_error)?
         };
         let is_uploader = self.options().roles.contains(&Role::Uploader);
-        for upload in found.due.into_iter().filter(|upload| is_uploader || self.inner.spool.offset(*upload) > 0) {
-            if !lock(&self.inner.declined).is_declined(upload, self.host().now(), found.takeover_after) {
+        for upload in found
+            .due
+            .into_iter()
+            .filter(|upload| is_uploader || self.inner.spool.offset(*upload) > 0)
+        {
+            if !lock(&self.inner.declined).is_declined(
+                upload,
+                self.host().now(),
+                found.takeover_after,
+            ) {
                 self.spawn_processing(upload);
             }
         }
@@ -80,7 +89,9 @@ impl Uploader {
         let files = blocking(move || spool.uploads()).await?;
         for upload in files.into_iter().filter(|upload| !found.open.contains(upload)) {
             // it may have begun after the list was read
-            if read_record(self, upload).await?.is_none_or(|record| record.is_over()) && !self.is_running(upload) {
+            if read_record(self, upload).await?.is_none_or(|record| record.is_over())
+                && !self.is_running(upload)
+            {
                 self.drop_live(upload);
                 self.inner.spool.remove(upload);
             }
@@ -100,7 +111,8 @@ impl Uploader {
             // in a task of its own, so that the upload can be resumed even after a panic
             let host = DaemonUploadHost::new(uploader.clone(), upload, stop);
             let began = Instant::now();
-            let ended = tokio::spawn(async move { process::process_upload(&host, upload).await }).await;
+            let ended =
+                tokio::spawn(async move { process::process_upload(&host, upload).await }).await;
             match ended {
                 Ok(UploadOutcome::Finished) => {
                     lock(&uploader.inner.processing_times).add(began.elapsed());
@@ -122,7 +134,10 @@ impl Uploader {
 }
 
 /// The record as it is now, by a read of its own.
-async fn read_record(uploader: &Uploader, upload: UploadId) -> Result<Option<UploadRecord>, Failure> {
+async fn read_record(
+    uploader: &Uploader,
+    upload: UploadId,
+) -> Result<Option<UploadRecord>, Failure> {
     let state = uploader.meta().read().await?;
     state.view().upload(upload).map_err(internal_error)
 }

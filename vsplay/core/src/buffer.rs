@@ -52,7 +52,9 @@ impl BufferSlot {
     #[must_use]
     pub fn attempts(&self) -> Option<&FetchAttempts> {
         match self {
-            Self::Pending(attempts) | Self::Fetching(_, attempts) | Self::Rebuilding(attempts) => Some(attempts),
+            Self::Pending(attempts) | Self::Fetching(_, attempts) | Self::Rebuilding(attempts) => {
+                Some(attempts)
+            }
             Self::Buffered(_) => None,
         }
     }
@@ -115,9 +117,11 @@ impl TrackBuffer {
 
     /// Plays from this segment to the end. Before `from` another track is shown.
     pub(crate) fn open_at(&mut self, segment: u32, from: Duration) {
-        (self.first_segment, self.from, self.timeline.stop_segment) = (segment, from, self.timeline.track().segments);
+        (self.first_segment, self.from, self.timeline.stop_segment) =
+            (segment, from, self.timeline.track().segments);
         let start = Cursor { segment, chunk: 0 };
-        (self.requested, self.feed, self.consumed, self.is_positioned) = (start, start, start, true);
+        (self.requested, self.feed, self.consumed, self.is_positioned) =
+            (start, start, start, true);
     }
 
     /// Forgets the position; [`Self::set_position`] finds the new one.
@@ -176,7 +180,10 @@ impl TrackBuffer {
         while self.slots.contains_key(&self.requested) {
             self.requested = self.timeline.next(self.requested);
         }
-        let time = self.timeline.start_time(self.requested).filter(|_| !self.timeline.is_past_end(self.requested))?;
+        let time = self
+            .timeline
+            .start_time(self.requested)
+            .filter(|_| !self.timeline.is_past_end(self.requested))?;
         (time < horizon).then_some((time, self.requested))
     }
 
@@ -224,11 +231,17 @@ impl TrackBuffer {
     /// output restarts at the first chunk of a segment; single chunks when memory is full.
     pub fn release(&mut self, position: Duration, is_memory_full: bool) -> Vec<Cursor> {
         let mut released = Vec::new();
-        while let Some((&at, _)) =
-            self.slots.first_key_value().filter(|(at, _)| self.is_positioned && **at < self.consumed)
+        while let Some((&at, _)) = self
+            .slots
+            .first_key_value()
+            .filter(|(at, _)| self.is_positioned && **at < self.consumed)
         {
             let next = self.timeline.next(at);
-            let end = if is_memory_full { self.time_of(next) } else { self.timeline.segment_end(at.segment) };
+            let end = if is_memory_full {
+                self.time_of(next)
+            } else {
+                self.timeline.segment_end(at.segment)
+            };
             if end.min(self.timeline.segment_end(at.segment)) > position {
                 break;
             }
@@ -243,8 +256,10 @@ impl TrackBuffer {
         let mut at = self.feed;
         std::iter::from_fn(move || {
             loop {
-                let time =
-                    self.timeline.start_time(at).filter(|time| *time < horizon && !self.timeline.is_past_end(at))?;
+                let time = self
+                    .timeline
+                    .start_time(at)
+                    .filter(|time| *time < horizon && !self.timeline.is_past_end(at))?;
                 let chunk = at;
                 at = self.timeline.next(at);
                 if !matches!(self.slots.get(&chunk), Some(BufferSlot::Buffered(_))) {

@@ -205,7 +205,10 @@ mod tests {
         assert!(!run(&mut clock, 30, 50, bounds(20)), "the end of the video is not a stall");
         assert_eq!(clock.position(), seconds(20));
         let stats = clock.stats();
-        assert_eq!((stats.rebuffer_count, stats.rebuffer, stats.played), (1, seconds(3), seconds(20)));
+        assert_eq!(
+            (stats.rebuffer_count, stats.rebuffer, stats.played),
+            (1, seconds(3), seconds(20))
+        );
         // 5 s falling to 0 over 5 s, then 15 s falling to 0 over 15 s.
         assert!((stats.avg_buffer().as_secs_f64() - (12.5 + 112.5) / 20.0).abs() < 0.01);
     }

@@ -22,30 +22,45 @@ impl Player {
     }
 
     /// The nodes that should hold a chunk of `bytes`, without the excluded and the `tried` ones.
-    pub(crate) fn candidates(&self, now: Duration, plan: &ReadPlan, bytes: u64, tried: &[NodeId]) -> Vec<Candidate> {
+    pub(crate) fn candidates(
+        &self,
+        now: Duration,
+        plan: &ReadPlan,
+        bytes: u64,
+        tried: &[NodeId],
+    ) -> Vec<Candidate> {
         let measured = self.nodes.iter().filter_map(|(_, node)| node.throughput.recent_bps());
         let prior_bps = measured.fold(PRIOR_MBPS * 1e6, f64::max);
         // a node that was slow gets another chance while the buffer can bear it
         let may_explore = self.ahead() >= self.settings.low_water;
-        let weighted_bytes =
-            |fetch: &Fetch| fetch.missing_bytes() * if self.slack_s(fetch.at) > 0.0 { 1 } else { AWAITED_WEIGHT };
+        let weighted_bytes = |fetch: &Fetch| {
+            fetch.missing_bytes() * if self.slack_s(fetch.at) > 0.0 { 1 } else { AWAITED_WEIGHT }
+        };
         let candidate = |id: &NodeId| {
-            let node = self.nodes.get(*id).filter(|node| !node.is_excluded(now) && !tried.contains(id))?;
+            let node =
+                self.nodes.get(*id).filter(|node| !node.is_excluded(now) && !tried.contains(id))?;
             let rate_bps = match may_explore && node.is_measurement_old(now) {
                 true => prior_bps,
                 false => {
-                    node.throughput.estimate_bps().unwrap_or(prior_bps) * node.score.reliability.max(RELIABILITY_MIN)
+                    node.throughput.estimate_bps().unwrap_or(prior_bps)
+                        * node.score.reliability.max(RELIABILITY_MIN)
                 }
             };
-            let queued: u64 = self.fetches.values().filter(|fetch| fetch.node == *id).map(weighted_bytes).sum();
+            let queued: u64 =
+                self.fetches.values().filter(|fetch| fetch.node == *id).map(weighted_bytes).sum();
             let zone = self.placement.zone(*id);
-            let cost = self.settings.costs_per_gib.iter().rfind(|(name, _)| name == zone || *name == id.to_string());
+            let cost = self
+                .settings
+                .costs_per_gib
+                .iter()
+                .rfind(|(name, _)| name == zone || *name == id.to_string());
             Some(Candidate {
                 id: *id,
                 score: node.score,
                 in_flight: node.in_flight,
                 chunks: node.chunks,
-                completion_s: node.score.latency_ms / 1e3 + (queued + bytes) as f64 * 8.0 / rate_bps,
+                completion_s: node.score.latency_ms / 1e3
+                    + (queued + bytes) as f64 * 8.0 / rate_bps,
                 cost_per_gib: cost.map_or(0.0, |(_, cost)| *cost),
                 is_in_other_zone: self.settings.zone.as_ref().is_some_and(|own| own != zone),
             })
@@ -60,7 +75,12 @@ impl Player {
         if elapsed_s < OBSERVATION_S + OBSERVATION_ROUND_TRIPS * node.score.latency_ms / 1e3 {
             return None;
         }
-        let own_bps = (fetch.received_bytes as f64).max(fetch.total_bytes as f64 * RECEIVED_PART_MIN) * 8.0 / elapsed_s;
-        Some(fetch.missing_bytes() as f64 * 8.0 / own_bps.min(node.throughput.recent_bps().unwrap_or(own_bps)))
+        let own_bps =
+            (fetch.received_bytes as f64).max(fetch.total_bytes as f64 * RECEIVED_PART_MIN) * 8.0
+                / elapsed_s;
+        Some(
+            fetch.missing_bytes() as f64 * 8.0
+                / own_bps.min(node.throughput.recent_bps().unwrap_or(own_bps)),
+        )
     }
 }

@@ -264,18 +264,26 @@ impl fmt::Display for LogMessage {
         match self {
             Self::Started { after } => write!(f, "playing after {}", human_duration(*after)),
             Self::Rebuffering { at } => write!(f, "buffer empty at {}", format_hms(*at)),
-            Self::Resumed { stalled } => write!(f, "playing again after {}", human_duration(*stalled)),
+            Self::Resumed { stalled } => {
+                write!(f, "playing again after {}", human_duration(*stalled))
+            }
             Self::Seek { to } => write!(f, "seek to {}", format_hms(*to)),
             Self::Failover { track, segment, chunk, node, why } => {
                 write!(f, "{track} segment {segment} chunk {chunk}: {node} {why}, retrying")
             }
-            Self::Excluded { node } => write!(f, "{node} failed repeatedly and is avoided for a while"),
-            Self::Hedge { slow, other: Some(other) } => write!(f, "{slow} is too slow for a chunk, asking {other}"),
+            Self::Excluded { node } => {
+                write!(f, "{node} failed repeatedly and is avoided for a while")
+            }
+            Self::Hedge { slow, other: Some(other) } => {
+                write!(f, "{slow} is too slow for a chunk, asking {other}")
+            }
             Self::Hedge { slow, other: None } => {
                 write!(f, "{slow} is too slow for a chunk, rebuilding it from its stripe")
             }
             Self::Switch { track, from } => write!(f, "quality {track} from {}", format_hms(*from)),
-            Self::PartRetry { track, no } => write!(f, "part {no} of {track} failed to load, retrying"),
+            Self::PartRetry { track, no } => {
+                write!(f, "part {no} of {track} failed to load, retrying")
+            }
         }
     }
 }

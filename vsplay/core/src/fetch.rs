@@ -31,7 +31,8 @@ impl Player {
         self.counters.bytes_fetched += more;
         let (at, for_stripe, received) = (fetch.at, fetch.for_stripe, fetch.received_bytes);
         let received = for_stripe.map_or(received, |(stripe, _)| self.stripe_bytes(stripe));
-        if let Some(BufferSlot::Fetching(_, attempts) | BufferSlot::Rebuilding(attempts)) = self.slot_mut(at)
+        if let Some(BufferSlot::Fetching(_, attempts) | BufferSlot::Rebuilding(attempts)) =
+            self.slot_mut(at)
             && received > attempts.best_bytes
         {
             attempts.best_bytes = received;
@@ -39,13 +40,21 @@ impl Player {
         }
     }
 
-    pub(crate) fn fetch_completed(&mut self, now: Duration, id: FetchId, effects: &mut Vec<Effect>) {
+    pub(crate) fn fetch_completed(
+        &mut self,
+        now: Duration,
+        id: FetchId,
+        effects: &mut Vec<Effect>,
+    ) {
         let Some(total) = self.fetches.get(&id).map(|fetch| fetch.total_bytes) else { return };
         self.fetch_progressed(now, id, total);
         self.cancel_all(|fetch| fetch.rival == Some(id), effects);
         let Some(fetch) = self.fetches.remove(&id) else { return };
         let took = now.saturating_sub(fetch.began);
-        let sent = self.nodes.get(fetch.node).map_or(0, |node| node.received_bytes - fetch.node_bytes_before);
+        let sent = self
+            .nodes
+            .get(fetch.node)
+            .map_or(0, |node| node.received_bytes - fetch.node_bytes_before);
         self.nodes.fetch_completed(fetch.node, sent, took);
         self.counters.chunks_verified += 1;
         if self.recent.len() == RECENT_MAX {
@@ -71,7 +80,13 @@ impl Player {
         }
     }
 
-    pub(crate) fn fetch_failed(&mut self, now: Duration, id: FetchId, why: FetchFailure, effects: &mut Vec<Effect>) {
+    pub(crate) fn fetch_failed(
+        &mut self,
+        now: Duration,
+        id: FetchId,
+        why: FetchFailure,
+        effects: &mut Vec<Effect>,
+    ) {
         let Some(fetch) = self.fetches.remove(&id) else { return };
         self.counters.bytes_wasted += fetch.received_bytes;
         if why == FetchFailure::Absent && self.is_guess(&fetch) {
@@ -120,13 +135,20 @@ impl Player {
     fn log_failover(&self, fetch: &Fetch, why: FetchFailure, effects: &mut Vec<Effect>) {
         let ChunkIndex { track, segment, chunk } = fetch.at;
         let track = self.tracks[track].timeline.track().name.clone();
-        effects.push(Effect::Log(LogMessage::Failover { track, segment, chunk, node: fetch.node, why }));
+        effects.push(Effect::Log(LogMessage::Failover {
+            track,
+            segment,
+            chunk,
+            node: fetch.node,
+            why,
+        }));
     }
 
     pub(crate) fn cancel_stalled_fetches(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         let is_low = self.ahead() < self.settings.low_water;
         let is_stalled = |fetch: &Fetch| self.is_stalled(now, fetch, is_low);
-        let stalled: Vec<_> = self.fetches.iter().filter(|(_, fetch)| is_stalled(fetch)).map(|(id, _)| *id).collect();
+        let stalled: Vec<_> =
+            self.fetches.iter().filter(|(_, fetch)| is_stalled(fetch)).map(|(id, _)| *id).collect();
         for fetch in stalled {
             effects.push(Effect::CancelFetch { fetch });
             self.fetch_failed(now, fetch, FetchFailure::TimedOut, effects);
@@ -146,7 +168,8 @@ impl Player {
     }
 
     pub(crate) fn cancel_all(&mut self, which: impl Fn(&Fetch) -> bool, effects: &mut Vec<Effect>) {
-        let ids: Vec<_> = self.fetches.iter().filter(|(_, fetch)| which(fetch)).map(|(id, _)| *id).collect();
+        let ids: Vec<_> =
+            self.fetches.iter().filter(|(_, fetch)| which(fetch)).map(|(id, _)| *id).collect();
         ids.into_iter().for_each(|id| self.cancel(id, effects));
     }
 }

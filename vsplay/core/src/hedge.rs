@@ -30,27 +30,34 @@ impl Player {
             return;
         }
         for id in self.fetches.keys().copied().collect::<Vec<_>>() {
-            let Some(fetch) = self.fetches.get(&id).filter(|fetch| fetch.for_stripe.is_none()).cloned() else {
+            let Some(fetch) =
+                self.fetches.get(&id).filter(|fetch| fetch.for_stripe.is_none()).cloned()
+            else {
                 continue;
             };
             if let Some(rival) = fetch.rival {
                 let other = &self.fetches[&rival];
                 // of two slow ones the better goes on, and can be hedged again
-                let is_decided = rival > id || (self.is_slow(fetch.node) && self.remaining_s(now, &fetch).is_some());
+                let is_decided = rival > id
+                    || (self.is_slow(fetch.node) && self.remaining_s(now, &fetch).is_some());
                 if is_decided && other.received_bytes > fetch.received_bytes {
                     self.cancel(id, effects);
                 }
                 continue;
             }
-            let Some(remaining_s) = self.remaining_s(now, &fetch).filter(|takes_s| self.is_late(fetch.at, *takes_s))
+            let Some(remaining_s) =
+                self.remaining_s(now, &fetch).filter(|takes_s| self.is_late(fetch.at, *takes_s))
             else {
                 continue;
             };
             if !self.ask_other_replica(now, id, &fetch, remaining_s, effects)
-                && let Some(attempts) = self.bind_late(now, fetch.at, remaining_s, fetch.received_bytes)
+                && let Some(attempts) =
+                    self.bind_late(now, fetch.at, remaining_s, fetch.received_bytes)
             {
                 self.cancel(id, effects);
-                self.tracks[fetch.at.track].slots.insert(fetch.at.cursor(), BufferSlot::Pending(attempts));
+                self.tracks[fetch.at.track]
+                    .slots
+                    .insert(fetch.at.cursor(), BufferSlot::Pending(attempts));
                 effects.push(Effect::Log(LogMessage::Hedge { slow: fetch.node, other: None }));
             }
         }
@@ -77,13 +84,16 @@ impl Player {
         if !can_race && !can_replace {
             return false;
         }
-        let (Some(plan), Some((&chunk, _))) = (self.read_plan(at), self.tracks[at.track].timeline.chunk(at.cursor()))
+        let (Some(plan), Some((&chunk, _))) =
+            (self.read_plan(at), self.tracks[at.track].timeline.chunk(at.cursor()))
         else {
             return false;
         };
         let tried = [self.attempts(at).tried_nodes, vec![slow.node]].concat();
         let best = fastest(self.candidates(now, &plan, total_bytes, &tried));
-        let Some(Candidate { id: node, .. }) = best.filter(|best| best.completion_s * GAIN_MIN < remaining_s) else {
+        let Some(Candidate { id: node, .. }) =
+            best.filter(|best| best.completion_s * GAIN_MIN < remaining_s)
+        else {
             return false;
         };
         let request = FetchRequest { at, piece, chunk, node, for_stripe: None };
@@ -95,7 +105,8 @@ impl Player {
         } else {
             self.cancel(id, effects);
             self.counters.hedge_bytes += slow.received_bytes;
-            let slot = BufferSlot::Fetching(self.start_fetch(now, request, effects), self.attempts(at));
+            let slot =
+                BufferSlot::Fetching(self.start_fetch(now, request, effects), self.attempts(at));
             self.tracks[at.track].slots.insert(at.cursor(), slot);
         }
         self.counters.hedges += 1;
@@ -140,20 +151,26 @@ impl Player {
             let bytes = group.members[other].bytes.into();
             match cursors.get(other).and_then(|cursor| buffer.slots.get(cursor)) {
                 Some(BufferSlot::Buffered(_)) => Some((0.0, 0, None)),
-                Some(BufferSlot::Fetching(id, _)) => Some((self.remaining_s(now, self.fetches.get(id)?)?, 0, None)),
+                Some(BufferSlot::Fetching(id, _)) => {
+                    Some((self.remaining_s(now, self.fetches.get(id)?)?, 0, None))
+                }
                 Some(_) => None,
                 None => {
                     let node = fastest(self.candidates(now, &plan(other), bytes, &[]))?;
-                    let is_played =
-                        cursors.get(other).is_some_and(|cursor| self.is_upcoming(ChunkIndex::new(at.track, *cursor)));
+                    let is_played = cursors
+                        .get(other)
+                        .is_some_and(|cursor| self.is_upcoming(ChunkIndex::new(at.track, *cursor)));
                     Some((node.completion_s, if is_played { 0 } else { bytes }, Some(node.id)))
                 }
             }
         };
-        let mut ways: Vec<_> = (0..group.members.len()).filter(|other| *other != member).filter_map(way).collect();
+        let mut ways: Vec<_> =
+            (0..group.members.len()).filter(|other| *other != member).filter_map(way).collect();
         ways.sort_by(|a, b| a.0.total_cmp(&b.0));
         // members that are played anyway cost nothing, so they go first if they are fast enough
-        ways.sort_by_key(|&(way_s, bytes, _)| bytes > 0 || way_s * GAIN_MIN >= takes_s || self.is_late(at, way_s));
+        ways.sort_by_key(|&(way_s, bytes, _)| {
+            bytes > 0 || way_s * GAIN_MIN >= takes_s || self.is_late(at, way_s)
+        });
         let (used, unused) = ways.split_at_checked(group.data_count)?;
         let fetched = received_bytes + used.iter().map(|(_, bytes, _)| bytes).sum::<u64>();
         let extra = fetched.saturating_sub(group.members[member].bytes.into());
@@ -170,17 +187,30 @@ impl Player {
 
     /// Whether a node was measured to be much slower than another, and is not only busy.
     fn is_slow(&self, id: NodeId) -> bool {
-        let best_bps = self.nodes.iter().filter_map(|(_, node)| node.throughput.recent_bps()).fold(0.0, f64::max);
-        self.nodes.get(id).and_then(|node| node.throughput.estimate_bps()).is_some_and(|bps| bps * GAIN_MIN < best_bps)
+        let best_bps = self
+            .nodes
+            .iter()
+            .filter_map(|(_, node)| node.throughput.recent_bps())
+            .fold(0.0, f64::max);
+        self.nodes
+            .get(id)
+            .and_then(|node| node.throughput.estimate_bps())
+            .is_some_and(|bps| bps * GAIN_MIN < best_bps)
     }
 
     fn can_afford(&self, bytes: u64) -> bool {
         let racing = self.fetches.values().filter(|fetch| fetch.rival.is_some());
-        let extra = self.counters.hedge_bytes + racing.map(|fetch| fetch.total_bytes).sum::<u64>() / 2 + bytes;
-        let bitrate_bps: f64 = self.selected().map(|track| self.tracks[track].timeline.bitrate_bps()).sum();
-        let credit =
-            (self.end().saturating_sub(self.horizon()).as_secs_f64() * bitrate_bps / 8.0).min(CREDIT_BYTES_MAX);
-        let useful = self.counters.bytes_fetched.saturating_sub(self.counters.bytes_wasted + self.counters.hedge_bytes);
+        let extra = self.counters.hedge_bytes
+            + racing.map(|fetch| fetch.total_bytes).sum::<u64>() / 2
+            + bytes;
+        let bitrate_bps: f64 =
+            self.selected().map(|track| self.tracks[track].timeline.bitrate_bps()).sum();
+        let credit = (self.end().saturating_sub(self.horizon()).as_secs_f64() * bitrate_bps / 8.0)
+            .min(CREDIT_BYTES_MAX);
+        let useful = self
+            .counters
+            .bytes_fetched
+            .saturating_sub(self.counters.bytes_wasted + self.counters.hedge_bytes);
         (extra * 100 / EXTRA_PERCENT_MAX) as f64 <= useful as f64 + credit
     }
 }

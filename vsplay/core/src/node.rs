@@ -239,7 +239,9 @@ mod tests {
     #[test]
     fn a_node_with_half_its_requests_failed_is_last_until_it_answers() {
         let id = NodeId(1);
-        for (why, is_back_after_ping) in [(FetchFailure::TimedOut, true), (FetchFailure::Corrupt, false)] {
+        for (why, is_back_after_ping) in
+            [(FetchFailure::TimedOut, true), (FetchFailure::Corrupt, false)]
+        {
             let (mut nodes, plan) = nodes();
             let excluded = [(); 3].map(|()| {
                 nodes.fetch_completed(id, 1, NOW);

@@ -16,7 +16,8 @@ impl Player {
     pub(crate) fn fetch_parts(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         let queue = &self.parts;
         let is_due = |key: &(usize, u32)| {
-            !queue.in_flight.contains(key) && queue.not_before.get(key).is_none_or(|time| *time <= now)
+            !queue.in_flight.contains(key)
+                && queue.not_before.get(key).is_none_or(|time| *time <= now)
         };
         let missing = |(track, buffer): (usize, &TrackBuffer)| {
             buffer.timeline.parts_to_fetch().map(move |no| (track, no)).collect::<Vec<_>>()
@@ -26,10 +27,18 @@ impl Player {
         let is_needed = |(_, buffer): &(usize, &TrackBuffer)| {
             buffer.is_selected || (has_data && buffer.timeline.track().kind == TrackKind::Video)
         };
-        let mut due: Vec<_> =
-            self.tracks.iter().enumerate().filter(is_needed).flat_map(missing).filter(is_due).collect();
+        let mut due: Vec<_> = self
+            .tracks
+            .iter()
+            .enumerate()
+            .filter(is_needed)
+            .flat_map(missing)
+            .filter(is_due)
+            .collect();
         due.sort_by_key(|(track, no)| (!self.tracks[*track].is_selected, *no, *track));
-        for (track, no) in due.into_iter().take(PARTS_IN_FLIGHT_MAX.saturating_sub(queue.in_flight.len())) {
+        for (track, no) in
+            due.into_iter().take(PARTS_IN_FLIGHT_MAX.saturating_sub(queue.in_flight.len()))
+        {
             self.parts.in_flight.insert((track, no));
             effects.push(Effect::FetchPart { track, no });
         }
@@ -38,7 +47,8 @@ impl Player {
     pub(crate) fn part_loaded(&mut self, now: Duration, track: usize, part: Part) {
         let key = (track, part.index);
         self.parts.in_flight.remove(&key);
-        let accepted = self.tracks.get_mut(track).is_some_and(|buffer| buffer.timeline.insert_part(part));
+        let accepted =
+            self.tracks.get_mut(track).is_some_and(|buffer| buffer.timeline.insert_part(part));
         if accepted {
             self.last_progress = now;
             self.parts.not_before.remove(&key);
@@ -49,7 +59,9 @@ impl Player {
 
     /// Whether no version of a part is loaded.
     fn is_missing(&self, (track, no): (usize, u32)) -> bool {
-        self.tracks.get(track).is_some_and(|buffer| buffer.timeline.missing_parts().any(|missing| missing == no))
+        self.tracks
+            .get(track)
+            .is_some_and(|buffer| buffer.timeline.missing_parts().any(|missing| missing == no))
     }
 
     pub(crate) fn part_failed(
@@ -66,7 +78,10 @@ impl Player {
             self.parts.permanent_failure = Some((track, no));
         }
         if let Some(buffer) = self.tracks.get(track).filter(|_| is_first) {
-            effects.push(Effect::Log(LogMessage::PartRetry { track: buffer.timeline.track().name.clone(), no }));
+            effects.push(Effect::Log(LogMessage::PartRetry {
+                track: buffer.timeline.track().name.clone(),
+                no,
+            }));
         }
     }
 }

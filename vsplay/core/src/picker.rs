@@ -72,8 +72,11 @@ struct Smart;
 
 impl NodePicker for Smart {
     fn pick(&mut self, candidates: &[Candidate], slack_s: f64) -> Option<NodeId> {
-        let least = |nodes: &[Candidate], of: fn(&Candidate) -> f64| nodes.iter().map(of).fold(f64::INFINITY, f64::min);
-        let tie_s = |nodes: &[Candidate]| least(nodes, |node| node.completion_s) * TIE_FACTOR + TIE_S;
+        let least = |nodes: &[Candidate], of: fn(&Candidate) -> f64| {
+            nodes.iter().map(of).fold(f64::INFINITY, f64::min)
+        };
+        let tie_s =
+            |nodes: &[Candidate]| least(nodes, |node| node.completion_s) * TIE_FACTOR + TIE_S;
         let mut nodes = candidates.to_vec();
         let in_time_s = tie_s(&nodes).max(slack_s / DEADLINE_SAFETY);
         nodes.retain(|node| node.completion_s <= in_time_s);
@@ -108,7 +111,9 @@ struct RoundRobin(Option<NodeId>);
 
 impl NodePicker for RoundRobin {
     fn pick(&mut self, candidates: &[Candidate], _: f64) -> Option<NodeId> {
-        self.0 = Some(candidates.iter().map(|node| node.id).min_by_key(|id| (Some(*id) <= self.0, *id))?);
+        self.0 = Some(
+            candidates.iter().map(|node| node.id).min_by_key(|id| (Some(*id) <= self.0, *id))?,
+        );
         self.0
     }
 }

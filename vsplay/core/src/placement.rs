@@ -48,12 +48,21 @@ impl Placement {
     #[must_use]
     pub fn read_plan(&self, group: &ChunkGroup, member: usize, part: &Part) -> ReadPlan {
         let Self { layouts, nodes, unavailable, .. } = self;
-        ReadPlan::new(group, member, &ReadContext { layouts, nodes, unavailable, misplaced: &part.misplaced })
+        ReadPlan::new(
+            group,
+            member,
+            &ReadContext { layouts, nodes, unavailable, misplaced: &part.misplaced },
+        )
     }
 
     /// A read of the group that tries unavailable and `excluded` nodes last.
     #[must_use]
-    pub fn start_group_read(&self, group: &ChunkGroup, part: &Part, excluded: &[NodeId]) -> GroupRead {
+    pub fn start_group_read(
+        &self,
+        group: &ChunkGroup,
+        part: &Part,
+        excluded: &[NodeId],
+    ) -> GroupRead {
         let unavailable = [self.unavailable.as_slice(), excluded].concat();
         let Self { layouts, nodes, .. } = self;
         GroupRead::new(

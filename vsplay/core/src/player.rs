@@ -83,7 +83,9 @@ impl Player {
                 }
             }
             Event::Placement(placement) => self.set_placement(placement),
-            Event::PlacementReloaded(placement) => self.placement_reloaded(now, placement.map(|placement| *placement)),
+            Event::PlacementReloaded(placement) => {
+                self.placement_reloaded(now, placement.map(|placement| *placement))
+            }
             Event::Pause => self.clock.pause(true),
             Event::Resume => {
                 self.clock.pause(false);
@@ -144,7 +146,9 @@ impl Player {
         if self.is_prefetching {
             return;
         }
-        if self.counters.first_chunk.is_some() && !std::mem::replace(&mut self.is_view_counted, true) {
+        if self.counters.first_chunk.is_some()
+            && !std::mem::replace(&mut self.is_view_counted, true)
+        {
             effects.push(Effect::CountView);
         }
         self.start_or_end(now, effects);
@@ -178,7 +182,10 @@ impl Player {
     /// Drops the latest chunks from a full memory: after a seek, earlier ones may be missing.
     fn make_room(&mut self, effects: &mut Vec<Effect>) {
         let last = |(track, buffer): (usize, &TrackBuffer)| {
-            buffer.slots.last_key_value().map(|(at, _)| (buffer.timeline.start_time(*at), track, *at))
+            buffer
+                .slots
+                .last_key_value()
+                .map(|(at, _)| (buffer.timeline.start_time(*at), track, *at))
         };
         while !self.fits_in_memory(SEEK_ROOM_BYTES)
             && let Some((_, track, at)) = self.tracks.iter().enumerate().filter_map(last).max()
@@ -200,8 +207,9 @@ impl Player {
                 continue;
             }
             let start = buffer.feed_cursor();
-            let is_outside =
-                |at: &Cursor| *at < start || buffer.timeline.start_time(*at).is_none_or(|time| time >= horizon);
+            let is_outside = |at: &Cursor| {
+                *at < start || buffer.timeline.start_time(*at).is_none_or(|time| time >= horizon)
+            };
             let dropped: Vec<_> = buffer.slots.keys().copied().filter(is_outside).collect();
             dropped.into_iter().for_each(|at| self.drop_chunk(track, at, effects));
         }
@@ -211,7 +219,8 @@ impl Player {
     pub(crate) fn close_track(&mut self, track: usize, segment: u32, effects: &mut Vec<Effect>) {
         let buffer = &mut self.tracks[track];
         buffer.close_at(segment);
-        let dropped: Vec<_> = buffer.slots.keys().copied().filter(|at| at.segment >= segment).collect();
+        let dropped: Vec<_> =
+            buffer.slots.keys().copied().filter(|at| at.segment >= segment).collect();
         dropped.into_iter().for_each(|at| self.drop_chunk(track, at, effects));
     }
 
@@ -233,7 +242,10 @@ impl Player {
     fn feed(&mut self, effects: &mut Vec<Effect>) {
         for (track, buffer) in self.tracks.iter_mut().enumerate() {
             while let Some(at) = buffer.next_feed() {
-                effects.push(Effect::Feed { at: ChunkIndex::new(track, at), generation: self.generation });
+                effects.push(Effect::Feed {
+                    at: ChunkIndex::new(track, at),
+                    generation: self.generation,
+                });
             }
         }
     }
@@ -246,7 +258,8 @@ impl Player {
             buffer.mark_consumed(at.cursor());
         }
         if !self.settings.real_time {
-            let taken_to = self.tracks.iter().map(TrackBuffer::consumed_to).min().unwrap_or_default();
+            let taken_to =
+                self.tracks.iter().map(TrackBuffer::consumed_to).min().unwrap_or_default();
             self.clock.advance_to(taken_to.min(self.end()));
         }
     }
@@ -256,7 +269,8 @@ impl Player {
         for (track, buffer) in self.tracks.iter_mut().enumerate() {
             for at in buffer.release(position, self.is_memory_full) {
                 self.reserved_bytes -= buffer.chunk_bytes(at);
-                effects.push(Effect::Release { piece: BufferKey::Media(ChunkIndex::new(track, at)) });
+                effects
+                    .push(Effect::Release { piece: BufferKey::Media(ChunkIndex::new(track, at)) });
             }
         }
     }

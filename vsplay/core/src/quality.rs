@@ -28,7 +28,8 @@ const ALIGNMENT: Duration = Duration::from_millis(20);
 fn bola(bitrates: &[f64], fill: f64) -> usize {
     let utility = |rung: usize| (bitrates[rung] / bitrates[0]).ln() + 1.0;
     let gamma = (utility(bitrates.len() - 1) - 1.0) / (1.0 / BOLA_FLOOR_PART - 1.0);
-    let objective = |rung: usize| (BOLA_FLOOR_PART / gamma * (utility(rung) + gamma) - fill) / bitrates[rung];
+    let objective =
+        |rung: usize| (BOLA_FLOOR_PART / gamma * (utility(rung) + gamma) - fill) / bitrates[rung];
     (0..bitrates.len()).max_by(|a, b| objective(*a).total_cmp(&objective(*b))).unwrap_or(0)
 }
 
@@ -50,7 +51,9 @@ impl Player {
             ladder.push(source);
         }
         ladder.sort_by(|a, b| self.bitrate_bps(*a).total_cmp(&self.bitrate_bps(*b)));
-        if let Some(enough) = ladder.iter().position(|track| self.track(*track).height >= self.screen_lines) {
+        if let Some(enough) =
+            ladder.iter().position(|track| self.track(*track).height >= self.screen_lines)
+        {
             ladder.truncate(enough + 1);
         }
         ladder
@@ -58,9 +61,11 @@ impl Player {
 
     /// The highest rung that the throughput carries; the top one while that is unknown.
     fn safe_rung(&self, ladder: &[usize]) -> usize {
-        let sound_bps = self.selected_of(TrackKind::Audio).map_or(0.0, |track| self.bitrate_bps(track));
-        let rate_bps =
-            self.throughput.settled_bps().unwrap_or(f64::INFINITY) * THROUGHPUT_PART / self.speed() - sound_bps;
+        let sound_bps =
+            self.selected_of(TrackKind::Audio).map_or(0.0, |track| self.bitrate_bps(track));
+        let rate_bps = self.throughput.settled_bps().unwrap_or(f64::INFINITY) * THROUGHPUT_PART
+            / self.speed()
+            - sound_bps;
         ladder.iter().rposition(|track| self.bitrate_bps(*track) <= rate_bps).unwrap_or(0)
     }
 
@@ -74,10 +79,14 @@ impl Player {
         let ladder = self.ladder();
         let is_buffered = |track: &&usize| {
             let buffer = &self.tracks[**track];
-            let SegmentLookup::Segment(segment) = buffer.timeline.segment_at(self.position()) else { return false };
+            let SegmentLookup::Segment(segment) = buffer.timeline.segment_at(self.position())
+            else {
+                return false;
+            };
             matches!(buffer.slots.get(&Cursor { segment, chunk: 0 }), Some(BufferSlot::Buffered(_)))
         };
-        let first = ladder.iter().find(is_buffered).or(ladder.get(self.safe_rung(&ladder))).copied();
+        let first =
+            ladder.iter().find(is_buffered).or(ladder.get(self.safe_rung(&ladder))).copied();
         if let Some(track) = first.filter(|track| self.generation == 0 || self.is_loaded(*track)) {
             self.select(TrackKind::Video, Some(track));
         }
@@ -96,44 +105,69 @@ impl Player {
         let bitrates: Vec<_> = ladder.iter().map(|track| self.bitrate_bps(*track)).collect();
         let fill = self.ahead().as_secs_f64() / self.settings.target_buffer.as_secs_f64();
         let current = ladder.iter().position(|track| *track == at.track).unwrap_or(top);
-        let by_buffer = current.max(bola(&bitrates, fill)).min(bola(&bitrates, fill + HYSTERESIS_PART));
+        let by_buffer =
+            current.max(bola(&bitrates, fill)).min(bola(&bitrates, fill + HYSTERESIS_PART));
         let mut votes = [by_buffer, current, self.safe_rung(&ladder)];
         votes.sort_unstable();
-        ladder[votes[1]] != at.track && self.switch(at, ladder[votes[1]], self.segment_start(at), effects)
+        ladder[votes[1]] != at.track
+            && self.switch(at, ladder[votes[1]], self.segment_start(at), effects)
     }
 
     /// Gives up a segment that comes too late, if all of a lower rendition's is less than what is missing of it.
     pub(crate) fn abandon_late_segment(&mut self, effects: &mut Vec<Effect>) {
-        let Some(rate_bps) = self.throughput.settled_bps().filter(|_| !self.fetches.is_empty()) else { return };
+        let Some(rate_bps) = self.throughput.settled_bps().filter(|_| !self.fetches.is_empty())
+        else {
+            return;
+        };
         let ladder = self.ladder();
         let Some(&safe) = ladder.get(self.safe_rung(&ladder)) else { return };
-        let Some(track) = self.tracks_of(TrackKind::Video).min_by_key(|track| self.tracks[*track].buffered_to()) else {
+        let Some(track) =
+            self.tracks_of(TrackKind::Video).min_by_key(|track| self.tracks[*track].buffered_to())
+        else {
             return;
         };
         let buffer = &self.tracks[track];
         let at = ChunkIndex::new(track, buffer.feed_cursor());
-        if !buffer.is_positioned() || self.is_fed(track) || self.bitrate_bps(safe) >= self.bitrate_bps(track) {
+        if !buffer.is_positioned()
+            || self.is_fed(track)
+            || self.bitrate_bps(safe) >= self.bitrate_bps(track)
+        {
             return;
         }
         let end = buffer.timeline.finite_segment_end(at.segment);
-        let missing_bits =
-            |cursor| buffer.chunk_bytes(cursor).saturating_sub(self.received(buffer, cursor)) as f64 * 8.0;
-        let segment_bits: f64 = buffer.missing_before(end).map(|(_, cursor)| missing_bits(cursor)).sum();
+        let missing_bits = |cursor| {
+            buffer.chunk_bytes(cursor).saturating_sub(self.received(buffer, cursor)) as f64 * 8.0
+        };
+        let segment_bits: f64 =
+            buffer.missing_before(end).map(|(_, cursor)| missing_bits(cursor)).sum();
         let takes_s = missing_bits(at.cursor()) * self.fetches.len() as f64 / rate_bps;
         let is_late = self.phase() != Phase::Playing || takes_s > self.slack_s(at);
-        if is_late && segment_bits > self.bitrate_bps(safe) * end.saturating_sub(self.segment_start(at)).as_secs_f64() {
+        if is_late
+            && segment_bits
+                > self.bitrate_bps(safe) * end.saturating_sub(self.segment_start(at)).as_secs_f64()
+        {
             self.switch(at, safe, buffer.buffered_to().max(self.position()), effects);
         }
     }
 
     /// Plays `to` from the time `from` on, in place of the segment of `old` and all after it. False if that has to wait.
-    fn switch(&mut self, old: ChunkIndex, to: usize, from: Duration, effects: &mut Vec<Effect>) -> bool {
+    fn switch(
+        &mut self,
+        old: ChunkIndex,
+        to: usize,
+        from: Duration,
+        effects: &mut Vec<Effect>,
+    ) -> bool {
         let next = &self.tracks[to];
-        let SegmentLookup::Segment(segment) = next.timeline.segment_at(from + ALIGNMENT) else { return false };
+        let SegmentLookup::Segment(segment) = next.timeline.segment_at(from + ALIGNMENT) else {
+            return false;
+        };
         if !self.is_loaded(to) || (!next.is_done() && next.from < from) {
             return false;
         }
-        for track in self.tracks_of(TrackKind::Video).filter(|track| *track != to).collect::<Vec<_>>() {
+        for track in
+            self.tracks_of(TrackKind::Video).filter(|track| *track != to).collect::<Vec<_>>()
+        {
             if track == old.track {
                 self.close_track(track, old.segment, effects);
             } else if self.tracks[track].from >= from {
@@ -148,10 +182,14 @@ impl Player {
     }
 
     pub(crate) fn select(&mut self, kind: TrackKind, track: Option<usize>) {
-        let is_switch = kind == TrackKind::Video && self.generation > 0 && self.selected_of(kind) != track;
+        let is_switch =
+            kind == TrackKind::Video && self.generation > 0 && self.selected_of(kind) != track;
         self.counters.switches += u64::from(is_switch);
-        for (no, buffer) in
-            self.tracks.iter_mut().enumerate().filter(|(_, buffer)| buffer.timeline.track().kind == kind)
+        for (no, buffer) in self
+            .tracks
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, buffer)| buffer.timeline.track().kind == kind)
         {
             buffer.is_selected = Some(no) == track;
         }

@@ -20,8 +20,8 @@ use crate::{
     picker::fastest,
     player::Player,
     settings::{
-        RETRY_BACKOFF, RETRY_BACKOFF_MAX, STALL_TIMEOUT, STALL_TIMEOUT_LAST_NODE, STALL_TIMEOUT_LOW_BUFFER,
-        STRIPE_BYTES_MAX,
+        RETRY_BACKOFF, RETRY_BACKOFF_MAX, STALL_TIMEOUT, STALL_TIMEOUT_LAST_NODE,
+        STALL_TIMEOUT_LOW_BUFFER, STRIPE_BYTES_MAX,
     },
     state::Fetch,
     timeline::Cursor,
@@ -55,7 +55,13 @@ pub(crate) struct GroupMember {
 impl FetchAttempts {
     /// Records a failed node. When no node is left, the round ends; the chunk is lost if every node lacks an intact
     /// copy.
-    pub(crate) fn record_failure(&mut self, now: Duration, node: NodeId, why: FetchFailure, plan: &[NodeId]) {
+    pub(crate) fn record_failure(
+        &mut self,
+        now: Duration,
+        node: NodeId,
+        why: FetchFailure,
+        plan: &[NodeId],
+    ) {
         self.tried_nodes.push(node);
         self.last_node = Some(node);
         self.refused_by.retain(|refused| *refused != node);
@@ -78,7 +84,8 @@ impl FetchAttempts {
     pub(crate) fn end_round(&mut self, now: Duration, is_lost: bool) {
         self.is_lost = is_lost;
         self.tried_nodes.clear();
-        self.not_before = now + RETRY_BACKOFF.saturating_mul(1 << self.rounds.min(8)).min(RETRY_BACKOFF_MAX);
+        self.not_before =
+            now + RETRY_BACKOFF.saturating_mul(1 << self.rounds.min(8)).min(RETRY_BACKOFF_MAX);
         self.rounds += 1;
     }
 }
@@ -93,18 +100,24 @@ impl Player {
         let slots = self.settings.concurrency.saturating_sub(without_position).max(1);
         while self.fetches.len() < slots {
             let has_begun = match (self.most_urgent_stripe(), self.most_urgent_chunk(now)) {
-                (Some((due, stripe)), chunk) if chunk.as_ref().is_none_or(|chunk| due <= chunk.due) => {
+                (Some((due, stripe)), chunk)
+                    if chunk.as_ref().is_none_or(|chunk| due <= chunk.due) =>
+                {
                     self.send_next_request(now, stripe, effects);
                     true
                 }
-                (_, Some(DueChunk { is_new: true, at, .. })) if self.adapt_quality(at, effects) => true,
+                (_, Some(DueChunk { is_new: true, at, .. })) if self.adapt_quality(at, effects) => {
+                    true
+                }
                 (_, Some(DueChunk { is_new: true, due, bytes, .. }))
                     if !self.fits_in_memory(bytes + self.kept_free_from(due)) =>
                 {
                     self.is_memory_full = true;
                     false
                 }
-                (_, Some(DueChunk { at, is_new, .. })) => self.fetch_from_best_node(now, at, is_new, effects),
+                (_, Some(DueChunk { at, is_new, .. })) => {
+                    self.fetch_from_best_node(now, at, is_new, effects)
+                }
                 (_, None) => false,
             };
             if !has_begun {
@@ -133,28 +146,47 @@ impl Player {
         for (track, buffer) in self.tracks.iter_mut().enumerate() {
             let retry = buffer.next_retry(now).map(|(due, at)| (due, track, at, false));
             let new = buffer.next_unrequested(horizon).map(|(due, at)| (due, track, at, true));
-            best = [best, retry, new].into_iter().flatten().min_by_key(|(due, track, _, _)| (*due, *track));
+            best = [best, retry, new]
+                .into_iter()
+                .flatten()
+                .min_by_key(|(due, track, _, _)| (*due, *track));
         }
         let (due, track, at, is_new) = best?;
-        Some(DueChunk { due, at: ChunkIndex::new(track, at), bytes: self.tracks[track].chunk_bytes(at), is_new })
+        Some(DueChunk {
+            due,
+            at: ChunkIndex::new(track, at),
+            bytes: self.tracks[track].chunk_bytes(at),
+            is_new,
+        })
     }
 
     /// Fetches a chunk from the best node, or rebuilds it from its stripe. False when no node is left.
-    fn fetch_from_best_node(&mut self, now: Duration, at: ChunkIndex, is_new: bool, effects: &mut Vec<Effect>) -> bool {
+    fn fetch_from_best_node(
+        &mut self,
+        now: Duration,
+        at: ChunkIndex,
+        is_new: bool,
+        effects: &mut Vec<Effect>,
+    ) -> bool {
         let Some(GroupMember { group, member, stripe }) = self.group(at) else { return false };
         let Some(plan) = self.read_plan(at) else { return false };
         let mut attempts = self.attempts(at);
-        let candidates = self.candidates(now, &plan, group.members[member].bytes.into(), &attempts.tried_nodes);
+        let candidates =
+            self.candidates(now, &plan, group.members[member].bytes.into(), &attempts.tried_nodes);
         let slack_s = self.slack_s(at);
         let mut node = self.picker.pick(&candidates, slack_s);
         if stripe.is_none() {
             node = node.or_else(|| self.nodes.last_resort(now, &plan, &attempts.tried_nodes));
-        } else if let Some(bound) = fastest(candidates).and_then(|own| self.bind_late(now, at, own.completion_s, 0)) {
+        } else if let Some(bound) =
+            fastest(candidates).and_then(|own| self.bind_late(now, at, own.completion_s, 0))
+        {
             (node, attempts) = (None, bound);
         }
         match (node, stripe) {
             (Some(node), _) => self.fetch_from_node(now, at, node, is_new, effects),
-            (None, Some(stripe)) => self.start_stripe_read(now, at, (stripe, group, member), attempts, is_new, effects),
+            (None, Some(stripe)) => {
+                self.start_stripe_read(now, at, (stripe, group, member), attempts, is_new, effects)
+            }
             (None, None) => return false,
         }
         true
@@ -171,7 +203,10 @@ impl Player {
     ) {
         let cursor = at.cursor();
         let attempts = self.attempts(at);
-        let Some(chunk) = self.tracks[at.track].timeline.chunk(cursor).map(|(chunk, _)| *chunk) else { return };
+        let Some(chunk) = self.tracks[at.track].timeline.chunk(cursor).map(|(chunk, _)| *chunk)
+        else {
+            return;
+        };
         if attempts.last_node.is_some_and(|last| last != node) {
             self.counters.failovers += 1;
         }
@@ -186,7 +221,12 @@ impl Player {
         }
     }
 
-    pub(crate) fn start_fetch(&mut self, now: Duration, request: FetchRequest, effects: &mut Vec<Effect>) -> FetchId {
+    pub(crate) fn start_fetch(
+        &mut self,
+        now: Duration,
+        request: FetchRequest,
+        effects: &mut Vec<Effect>,
+    ) -> FetchId {
         let FetchRequest { at, piece, chunk, node, for_stripe } = request;
         let fetch = self.next_fetch_id();
         let started = Fetch {
@@ -208,7 +248,12 @@ impl Player {
     }
 
     pub(crate) fn attempts(&self, at: ChunkIndex) -> FetchAttempts {
-        self.tracks[at.track].slots.get(&at.cursor()).and_then(BufferSlot::attempts).cloned().unwrap_or_default()
+        self.tracks[at.track]
+            .slots
+            .get(&at.cursor())
+            .and_then(BufferSlot::attempts)
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Whether a fetch has received nothing for too long: sooner when another node is left, and sooner still when the
@@ -226,8 +271,8 @@ impl Player {
                 && !tried_nodes.contains(id)
                 && self.nodes.get(*id).is_some_and(|node| !node.is_excluded(now))
         };
-        let is_last =
-            fetch.for_stripe.is_none() && !self.read_plan(fetch.at).is_some_and(|plan| plan.nodes.iter().any(is_left));
+        let is_last = fetch.for_stripe.is_none()
+            && !self.read_plan(fetch.at).is_some_and(|plan| plan.nodes.iter().any(is_left));
         let timeout = match (is_last, is_low) {
             (true, _) => STALL_TIMEOUT_LAST_NODE,
             (false, true) => STALL_TIMEOUT_LOW_BUFFER,

@@ -176,7 +176,9 @@ impl Player {
 
     fn map(&self) -> Vec<MapCell> {
         let track = self.selected_of(TrackKind::Video).or(self.selected().next());
-        let Some(buffer) = track.map(|track| &self.tracks[track]).filter(|buffer| buffer.is_positioned()) else {
+        let Some(buffer) =
+            track.map(|track| &self.tracks[track]).filter(|buffer| buffer.is_positioned())
+        else {
             return Vec::new();
         };
         let position = self.position();
@@ -186,9 +188,15 @@ impl Player {
         };
         let mut at = Cursor { segment: current.saturating_sub(4), chunk: 0 };
         let (mut behind, mut ahead) = (Vec::new(), Vec::new());
-        while ahead.len() < MAP_AHEAD_MAX && !buffer.timeline.is_past_end(at) && buffer.timeline.chunk(at).is_some() {
+        while ahead.len() < MAP_AHEAD_MAX
+            && !buffer.timeline.is_past_end(at)
+            && buffer.timeline.chunk(at).is_some()
+        {
             let next = buffer.timeline.next(at);
-            let ends = buffer.timeline.start_time(next).unwrap_or_else(|| buffer.timeline.segment_end(at.segment));
+            let ends = buffer
+                .timeline
+                .start_time(next)
+                .unwrap_or_else(|| buffer.timeline.segment_end(at.segment));
             if ends <= position {
                 behind.push(MapCell::Played);
             } else {
@@ -204,9 +212,10 @@ impl Player {
     fn cell(&self, buffer: &TrackBuffer, at: Cursor) -> MapCell {
         match buffer.slots.get(&at) {
             Some(BufferSlot::Buffered(node)) => MapCell::Buffered(*node),
-            Some(BufferSlot::Fetching(fetch, _)) => {
-                self.fetches.get(fetch).map_or(MapCell::Pending, |fetch| MapCell::Fetching(fetch.node))
-            }
+            Some(BufferSlot::Fetching(fetch, _)) => self
+                .fetches
+                .get(fetch)
+                .map_or(MapCell::Pending, |fetch| MapCell::Fetching(fetch.node)),
             Some(BufferSlot::Pending(_) | BufferSlot::Rebuilding(_)) => MapCell::Pending,
             None if at < buffer.feed_cursor() => MapCell::Played,
             None => MapCell::Ahead,
@@ -224,8 +233,15 @@ impl Player {
             elapsed,
             done,
         };
-        let in_flight = self.fetches.values().map(|fetch| download(fetch, now.saturating_sub(fetch.began), false));
-        let finished = self.recent.iter().rev().map(|fetch| download(fetch, fetch.last_progress - fetch.began, true));
+        let in_flight = self
+            .fetches
+            .values()
+            .map(|fetch| download(fetch, now.saturating_sub(fetch.began), false));
+        let finished = self
+            .recent
+            .iter()
+            .rev()
+            .map(|fetch| download(fetch, fetch.last_progress - fetch.began, true));
         in_flight.chain(finished).collect()
     }
 }

@@ -63,7 +63,8 @@ impl Player {
     #[must_use]
     pub fn new(settings: PlayerSettings, source: MediaSource) -> Self {
         let selected = source.tracks.len();
-        let buffer = |(no, track)| TrackBuffer::new(TrackTimeline::new(track, settings.end), no < selected);
+        let buffer =
+            |(no, track)| TrackBuffer::new(TrackTimeline::new(track, settings.end), no < selected);
         let mut clock = PlayClock::new(settings.start);
         clock.speed = settings.speed;
         let mut nodes = NodeTable::default();
@@ -73,7 +74,13 @@ impl Player {
             picker: settings.scheduler.picker(settings.seed),
             screen_lines: u32::MAX,
             is_prefetching: false,
-            tracks: source.tracks.into_iter().chain(source.alternatives).enumerate().map(buffer).collect(),
+            tracks: source
+                .tracks
+                .into_iter()
+                .chain(source.alternatives)
+                .enumerate()
+                .map(buffer)
+                .collect(),
             placement: source.placement,
             nodes,
             fetches: BTreeMap::new(),
@@ -120,7 +127,10 @@ impl Player {
     /// Where playback ends: at the end of the video, or at `--end`.
     #[must_use]
     pub fn end(&self) -> Duration {
-        self.selected().map(|track| self.tracks[track].timeline.end_time()).max().unwrap_or_default()
+        self.selected()
+            .map(|track| self.tracks[track].timeline.end_time())
+            .max()
+            .unwrap_or_default()
     }
 
     #[must_use]
@@ -175,7 +185,10 @@ impl Player {
     #[must_use]
     pub fn segment_start(&self, at: ChunkIndex) -> Duration {
         let start = Cursor { segment: at.segment, chunk: 0 };
-        self.tracks.get(at.track).and_then(|buffer| buffer.timeline.start_time(start)).unwrap_or_default()
+        self.tracks
+            .get(at.track)
+            .and_then(|buffer| buffer.timeline.start_time(start))
+            .unwrap_or_default()
     }
 
     /// See [`crate::timeline::TrackTimeline::ends_with_still`].
@@ -187,7 +200,9 @@ impl Player {
     /// Whether nothing of its track is played after this chunk.
     #[must_use]
     pub fn is_last_chunk(&self, at: ChunkIndex) -> bool {
-        self.tracks.get(at.track).is_some_and(|buffer| buffer.timeline.is_past_end(buffer.timeline.next(at.cursor())))
+        self.tracks
+            .get(at.track)
+            .is_some_and(|buffer| buffer.timeline.is_past_end(buffer.timeline.next(at.cursor())))
     }
 
     /// Whether the selected tracks are fed whole, once and in order.
@@ -223,7 +238,12 @@ impl Player {
     /// Chunks that start before this are fetched.
     #[must_use]
     pub fn horizon(&self) -> Duration {
-        self.position() + if self.is_prefetching { self.settings.start_buffer } else { self.settings.target_buffer }
+        self.position()
+            + if self.is_prefetching {
+                self.settings.start_buffer
+            } else {
+                self.settings.target_buffer
+            }
     }
 
     pub(crate) fn slot_mut(&mut self, at: ChunkIndex) -> Option<&mut BufferSlot> {

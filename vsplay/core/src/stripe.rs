@@ -66,11 +66,21 @@ impl Player {
     }
 
     pub(crate) fn stripe_cursors(&self, at: StripeIndex, group: &ChunkGroup) -> Vec<Cursor> {
-        self.tracks[at.track].timeline.cursors_in_part(at.part, at.stripe * STRIPE_DATA, group.data_count)
+        self.tracks[at.track].timeline.cursors_in_part(
+            at.part,
+            at.stripe * STRIPE_DATA,
+            group.data_count,
+        )
     }
 
     /// False when there is not enough memory now. The `slow` nodes are asked last.
-    fn open_stripe(&mut self, now: Duration, at: StripeIndex, group: ChunkGroup, slow: &[NodeId]) -> bool {
+    fn open_stripe(
+        &mut self,
+        now: Duration,
+        at: StripeIndex,
+        group: ChunkGroup,
+        slow: &[NodeId],
+    ) -> bool {
         let longest = group.members.iter().map(|member| u64::from(member.bytes)).max().unwrap_or(0);
         let reserved_bytes = longest * u64::try_from(group.data_count).unwrap_or(u64::MAX);
         if self.reserved_bytes + reserved_bytes > self.settings.memory_bytes_max {
@@ -78,7 +88,8 @@ impl Player {
         }
         let timeline = &self.tracks[at.track].timeline;
         let cursors = self.stripe_cursors(at, &group);
-        let Some((_, part)) = cursors.first().and_then(|cursor| timeline.segment(cursor.segment)) else {
+        let Some((_, part)) = cursors.first().and_then(|cursor| timeline.segment(cursor.segment))
+        else {
             return false;
         };
         let excluded: Vec<_> = self.nodes.excluded(now).chain(slow.iter().copied()).collect();
@@ -108,7 +119,9 @@ impl Player {
         let Some(mut read) = self.stripes.remove(&at) else { return };
         let buffer = &self.tracks[at.track];
         let StripeRead { wanted, cursors, .. } = &mut read;
-        wanted.retain(|member| matches!(slot(buffer, cursors, *member), Some(BufferSlot::Rebuilding(_))));
+        wanted.retain(|member| {
+            matches!(slot(buffer, cursors, *member), Some(BufferSlot::Rebuilding(_)))
+        });
         if read.wanted.is_empty() {
             return self.end_stripe_read(at, read, effects);
         }
@@ -117,16 +130,21 @@ impl Player {
             match read.group_read.next_step() {
                 ReadStep::Request(requests) if requests.is_empty() => break,
                 ReadStep::Request(requests) => {
-                    requests.into_iter().for_each(|request| queue_request(&mut read, buffer, request));
+                    requests
+                        .into_iter()
+                        .for_each(|request| queue_request(&mut read, buffer, request));
                 }
                 // Complete: an identical chunk elsewhere in the stripe is buffered and is copied.
                 ReadStep::Rebuild | ReadStep::Complete
-                    if !read.group_read.is_inconsistent() && self.begin_rebuild(at, &mut read, effects) =>
+                    if !read.group_read.is_inconsistent()
+                        && self.begin_rebuild(at, &mut read, effects) =>
                 {
                     break;
                 }
                 // Members were released meanwhile, or cannot be copied: the read starts again.
-                ReadStep::Rebuild | ReadStep::Complete => return self.abort_stripe_read(now, at, read, None, effects),
+                ReadStep::Rebuild | ReadStep::Complete => {
+                    return self.abort_stripe_read(now, at, read, None, effects);
+                }
                 ReadStep::Lost => {
                     let is_lost = !read.has_unanswered;
                     return self.abort_stripe_read(now, at, read, Some(is_lost), effects);
@@ -137,10 +155,17 @@ impl Player {
     }
 
     /// Rebuilds or copies the wanted members from those that are held. False when these are not enough any more.
-    fn begin_rebuild(&mut self, at: StripeIndex, read: &mut StripeRead, effects: &mut Vec<Effect>) -> bool {
+    fn begin_rebuild(
+        &mut self,
+        at: StripeIndex,
+        read: &mut StripeRead,
+        effects: &mut Vec<Effect>,
+    ) -> bool {
         let buffer = &self.tracks[at.track];
         let held_piece = |member: usize| match slot(buffer, &read.cursors, member) {
-            Some(BufferSlot::Buffered(node)) => Some((BufferKey::Media(read.chunk_index(at, member)?), *node)),
+            Some(BufferSlot::Buffered(node)) => {
+                Some((BufferKey::Media(read.chunk_index(at, member)?), *node))
+            }
             _ => {
                 let node = read.recovery_members.get(&member)?;
                 Some((BufferKey::Recovery(StripeMember { stripe: at, member }), *node))
@@ -152,11 +177,14 @@ impl Player {
         };
         let inputs: Vec<_> = (0..read.group.members.len()).filter_map(input).collect();
         let rebuild = |member: &usize| {
-            let copy = inputs.iter().position(|(held, _, _)| held == member).map(|i| &inputs[i..=i]);
+            let copy =
+                inputs.iter().position(|(held, _, _)| held == member).map(|i| &inputs[i..=i]);
             let from = copy.or(inputs.get(..read.group.data_count))?;
             Some((*member, read.chunk_index(at, *member)?, from.to_vec()))
         };
-        let Some(rebuilds) = read.wanted.iter().map(rebuild).collect::<Option<Vec<_>>>() else { return false };
+        let Some(rebuilds) = read.wanted.iter().map(rebuild).collect::<Option<Vec<_>>>() else {
+            return false;
+        };
         for (member, chunk, from) in rebuilds {
             let fetch = self.next_fetch_id();
             read.rebuilding.insert(fetch, (member, from[0].2));
@@ -169,7 +197,9 @@ impl Player {
 
     /// The chunk that is being rebuilt, if it is still missing.
     pub(crate) fn rebuilding(&self, fetch: FetchId) -> Option<ChunkIndex> {
-        let chunk = |(at, read): (&StripeIndex, &StripeRead)| read.chunk_index(*at, read.rebuilding.get(&fetch)?.0);
+        let chunk = |(at, read): (&StripeIndex, &StripeRead)| {
+            read.chunk_index(*at, read.rebuilding.get(&fetch)?.0)
+        };
         let chunk = self.stripes.iter().find_map(chunk)?;
         let slot = self.tracks[chunk.track].slots.get(&chunk.cursor());
         matches!(slot, Some(BufferSlot::Rebuilding(_))).then_some(chunk)
@@ -177,7 +207,11 @@ impl Player {
 
     pub(crate) fn rebuilt(&mut self, now: Duration, fetch: FetchId) {
         let chunk = self.rebuilding(fetch);
-        let node = self.stripes.values_mut().find_map(|read| read.rebuilding.remove(&fetch)).map(|(_, node)| node);
+        let node = self
+            .stripes
+            .values_mut()
+            .find_map(|read| read.rebuilding.remove(&fetch))
+            .map(|(_, node)| node);
         if let Some((chunk, node)) = chunk.zip(node) {
             self.last_progress = now;
             self.mark_buffered(now, chunk, node);
@@ -185,19 +219,30 @@ impl Player {
     }
 
     pub(crate) fn rebuild_failed(&mut self, fetch: FetchId) {
-        if let Some(read) = self.stripes.values_mut().find(|read| read.rebuilding.contains_key(&fetch)) {
+        if let Some(read) =
+            self.stripes.values_mut().find(|read| read.rebuilding.contains_key(&fetch))
+        {
             read.rebuilding.remove(&fetch);
             read.group_read.mark_inconsistent();
         }
     }
 
-    pub(crate) fn handle_stripe_response(&mut self, at: StripeIndex, request: MemberRequest, response: MemberResponse) {
+    pub(crate) fn handle_stripe_response(
+        &mut self,
+        at: StripeIndex,
+        request: MemberRequest,
+        response: MemberResponse,
+    ) {
         let Some(read) = self.stripes.get_mut(&at) else { return };
         read.has_unanswered |= response == MemberResponse::Failed;
         read.group_read.handle_response(request, response);
     }
 
-    pub(crate) fn add_recovery_member(&mut self, StripeMember { stripe, member }: StripeMember, node: NodeId) {
+    pub(crate) fn add_recovery_member(
+        &mut self,
+        StripeMember { stripe, member }: StripeMember,
+        node: NodeId,
+    ) {
         if let Some(read) = self.stripes.get_mut(&stripe) {
             read.recovery_members.insert(member, node);
         }
@@ -207,27 +252,41 @@ impl Player {
     pub(crate) fn most_urgent_stripe(&self) -> Option<(Duration, StripeIndex)> {
         let due = |(at, read): (&StripeIndex, &StripeRead)| {
             let cursors = read.wanted.iter().filter_map(|member| read.cursors.get(*member));
-            let due = cursors.filter_map(|cursor| self.tracks[at.track].timeline.start_time(*cursor)).min();
+            let due = cursors
+                .filter_map(|cursor| self.tracks[at.track].timeline.start_time(*cursor))
+                .min();
             (!read.queue.is_empty()).then_some((due.unwrap_or_default(), *at))
         };
         self.stripes.iter().filter_map(due).min()
     }
 
     /// Sends the next queued request of a stripe, unless the buffer answers it by now.
-    pub(crate) fn send_next_request(&mut self, now: Duration, at: StripeIndex, effects: &mut Vec<Effect>) {
+    pub(crate) fn send_next_request(
+        &mut self,
+        now: Duration,
+        at: StripeIndex,
+        effects: &mut Vec<Effect>,
+    ) {
         let Some(read) = self.stripes.get_mut(&at) else { return };
         let Some(request) = read.queue.pop_front() else { return };
         let chunk = read.group.members[request.member];
         let neighbour = read.chunk_index(at, request.member);
-        let Some(missing) = read.wanted.first().and_then(|member| read.chunk_index(at, *member)) else { return };
+        let Some(missing) = read.wanted.first().and_then(|member| read.chunk_index(at, *member))
+        else {
+            return;
+        };
         let slot = slot(&self.tracks[at.track], &read.cursors, request.member);
         let is_new = slot.is_none();
         let played = match slot {
-            Some(BufferSlot::Buffered(_)) => return read.group_read.handle_response(request, MemberResponse::Got),
+            Some(BufferSlot::Buffered(_)) => {
+                return read.group_read.handle_response(request, MemberResponse::Got);
+            }
             Some(BufferSlot::Fetching(..)) => return read.awaited.push(request),
             Some(BufferSlot::Pending(_)) => neighbour,
             Some(BufferSlot::Rebuilding(_)) => None,
-            None => neighbour.filter(|chunk_at| self.is_upcoming(*chunk_at) && self.fits_in_memory(chunk.bytes.into())),
+            None => neighbour.filter(|chunk_at| {
+                self.is_upcoming(*chunk_at) && self.fits_in_memory(chunk.bytes.into())
+            }),
         };
         if let Some(played) = played {
             self.stripes.entry(at).and_modify(|read| read.awaited.push(request));
@@ -235,21 +294,33 @@ impl Player {
         }
         let (chunk_at, piece) = match neighbour.filter(|_| !is_new) {
             Some(neighbour) => (neighbour, BufferKey::Media(neighbour)),
-            None => (missing, BufferKey::Recovery(StripeMember { stripe: at, member: request.member })),
+            None => {
+                (missing, BufferKey::Recovery(StripeMember { stripe: at, member: request.member }))
+            }
         };
         let for_stripe = Some((at, request));
-        self.start_fetch(now, FetchRequest { at: chunk_at, piece, chunk, node: request.node, for_stripe }, effects);
+        self.start_fetch(
+            now,
+            FetchRequest { at: chunk_at, piece, chunk, node: request.node, for_stripe },
+            effects,
+        );
     }
 
     pub(crate) fn is_upcoming(&self, at: ChunkIndex) -> bool {
         let buffer = &self.tracks[at.track];
-        buffer.is_positioned() && at.cursor() >= buffer.feed_cursor() && !buffer.timeline.is_past_end(at.cursor())
+        buffer.is_positioned()
+            && at.cursor() >= buffer.feed_cursor()
+            && !buffer.timeline.is_past_end(at.cursor())
     }
 
     /// Bytes received for a stripe read.
     pub(crate) fn stripe_bytes(&self, at: StripeIndex) -> u64 {
         let Some(read) = self.stripes.get(&at) else { return 0 };
-        let held: u64 = read.recovery_members.keys().map(|member| u64::from(read.group.members[*member].bytes)).sum();
+        let held: u64 = read
+            .recovery_members
+            .keys()
+            .map(|member| u64::from(read.group.members[*member].bytes))
+            .sum();
         let in_flight = self.fetches.values().filter(|fetch| fetch.is_for(at));
         held + in_flight.map(|fetch| fetch.received_bytes).sum::<u64>()
     }
@@ -283,7 +354,9 @@ impl Player {
     fn end_stripe_read(&mut self, at: StripeIndex, read: StripeRead, effects: &mut Vec<Effect>) {
         self.cancel_all(|fetch| fetch.is_for(at), effects);
         for member in read.recovery_members.into_keys() {
-            effects.push(Effect::Release { piece: BufferKey::Recovery(StripeMember { stripe: at, member }) });
+            effects.push(Effect::Release {
+                piece: BufferKey::Recovery(StripeMember { stripe: at, member }),
+            });
         }
         self.reserved_bytes -= read.reserved_bytes;
     }
@@ -303,7 +376,9 @@ fn slot<'a>(buffer: &'a TrackBuffer, cursors: &[Cursor], member: usize) -> Optio
 /// Answers a request from the buffer, or queues it.
 fn queue_request(read: &mut StripeRead, buffer: &TrackBuffer, request: MemberRequest) {
     match slot(buffer, &read.cursors, request.member) {
-        Some(BufferSlot::Buffered(_)) => read.group_read.handle_response(request, MemberResponse::Got),
+        Some(BufferSlot::Buffered(_)) => {
+            read.group_read.handle_response(request, MemberResponse::Got)
+        }
         Some(BufferSlot::Fetching(..)) => read.awaited.push(request),
         _ => read.queue.push_back(request),
     }

@@ -30,13 +30,20 @@ impl Subtitles {
     /// The lines to show at a time.
     #[must_use]
     pub fn at(&self, time: Duration) -> Vec<String> {
-        self.0.iter().filter(|(times, _)| times.contains(&time)).map(|(_, line)| line.clone()).collect()
+        self.0
+            .iter()
+            .filter(|(times, _)| times.contains(&time))
+            .map(|(_, line)| line.clone())
+            .collect()
     }
 }
 
 fn timestamp(text: &str) -> Option<Duration> {
     let mut fields = text.split_whitespace().next()?.split(':');
-    Duration::try_from_secs_f64(fields.try_fold(0.0, |sum, field| Some(sum * 60.0 + field.parse::<f64>().ok()?))?).ok()
+    Duration::try_from_secs_f64(
+        fields.try_fold(0.0, |sum, field| Some(sum * 60.0 + field.parse::<f64>().ok()?))?,
+    )
+    .ok()
 }
 
 fn plain(mut line: &str) -> String {
@@ -48,8 +55,7 @@ fn plain(mut line: &str) -> String {
         line = after;
     }
     // marks of the writing direction and tabs would be shown as escapes
-    let is_mark =
-        |char| matches!(char, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let is_mark = |char| matches!(char, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let text = (text + line).replace(is_mark, "").replace('\t', " ");
     sanitize(&ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain)))
 }

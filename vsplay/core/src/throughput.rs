@@ -64,12 +64,14 @@ impl Throughput {
     /// The same, but also known when next to nothing has arrived for a while.
     pub(crate) fn estimate_bps(&self) -> Option<f64> {
         let sum = self.recent_sum();
-        self.recent_bps().or((sum.busy >= BUCKET).then(|| rate_bps(Bucket { bytes: SAMPLE_BYTES_MIN, ..sum })))
+        self.recent_bps()
+            .or((sum.busy >= BUCKET).then(|| rate_bps(Bucket { bytes: SAMPLE_BYTES_MIN, ..sum })))
     }
 
     /// The same, but not from the first few bytes.
     pub(crate) fn settled_bps(&self) -> Option<f64> {
-        self.recent_bps().filter(|_| self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes)
+        self.recent_bps()
+            .filter(|_| self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes)
     }
 
     fn recent_sum(&self) -> Bucket {
@@ -132,7 +134,12 @@ mod tests {
     use super::*;
 
     fn chunks(first_due_s: u64) -> Vec<UpcomingChunk> {
-        (0..10).map(|i| UpcomingChunk { due: Duration::from_secs(first_due_s + 2 * i), bytes: 1_000_000 }).collect()
+        (0..10)
+            .map(|i| UpcomingChunk {
+                due: Duration::from_secs(first_due_s + 2 * i),
+                bytes: 1_000_000,
+            })
+            .collect()
     }
 
     #[test]

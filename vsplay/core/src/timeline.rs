@@ -57,12 +57,18 @@ impl TrackTimeline {
     }
 
     pub(crate) fn bitrate_bps(&self) -> f64 {
-        if self.track.duration_us == 0 { 0.0 } else { self.track.bytes as f64 * 8e6 / self.track.duration_us as f64 }
+        if self.track.duration_us == 0 {
+            0.0
+        } else {
+            self.track.bytes as f64 * 8e6 / self.track.duration_us as f64
+        }
     }
 
     /// Adds a part. False when it does not match the track.
     pub fn insert_part(&mut self, part: Part) -> bool {
-        let Some(no) = usize::try_from(part.index).ok().filter(|no| *no < self.parts.len()) else { return false };
+        let Some(no) = usize::try_from(part.index).ok().filter(|no| *no < self.parts.len()) else {
+            return false;
+        };
         let named = self.track.parts[no];
         self.outdated.remove(&part.index);
         // Buffered chunks are named by their position, so another version must have the same segments.
@@ -109,8 +115,12 @@ impl TrackTimeline {
     #[must_use]
     pub fn chunk_index_in_part(&self, at: Cursor) -> Option<usize> {
         let (_, part) = self.segment(at.segment)?;
-        let before = part.segments.iter().take(usize::try_from(at.segment - part.first_segment).ok()?);
-        Some(before.map(|segment| segment.chunks.len()).sum::<usize>() + usize::try_from(at.chunk).ok()?)
+        let before =
+            part.segments.iter().take(usize::try_from(at.segment - part.first_segment).ok()?);
+        Some(
+            before.map(|segment| segment.chunks.len()).sum::<usize>()
+                + usize::try_from(at.chunk).ok()?,
+        )
     }
 
     /// The positions of `count` chunks of a part, from the `nth` on.
@@ -118,8 +128,9 @@ impl TrackTimeline {
     pub fn cursors_in_part(&self, part: u32, nth: usize, count: usize) -> Vec<Cursor> {
         let part = usize::try_from(part).ok().and_then(|no| self.parts.get(no)?.as_ref());
         let numbered = part.into_iter().flat_map(|part| (part.first_segment..).zip(&part.segments));
-        let cursors = numbered
-            .flat_map(|(no, segment)| (0..).zip(&segment.chunks).map(move |(chunk, _)| Cursor { segment: no, chunk }));
+        let cursors = numbered.flat_map(|(no, segment)| {
+            (0..).zip(&segment.chunks).map(move |(chunk, _)| Cursor { segment: no, chunk })
+        });
         cursors.skip(nth).take(count).collect()
     }
 
@@ -159,17 +170,23 @@ impl TrackTimeline {
     #[must_use]
     pub fn start_time(&self, at: Cursor) -> Option<Duration> {
         let (segment, _) = self.segment(at.segment)?;
-        let before: u64 = segment.chunks.iter().zip(0..at.chunk).map(|(chunk, _)| u64::from(chunk.bytes)).sum();
+        let before: u64 =
+            segment.chunks.iter().zip(0..at.chunk).map(|(chunk, _)| u64::from(chunk.bytes)).sum();
         let into = u128::from(segment.duration_us.min(MOVING_SEGMENT_US_MAX)) * u128::from(before)
             / u128::from(segment.bytes().max(1));
-        Some(Duration::from_micros(segment.start_us.saturating_add(u64::try_from(into).unwrap_or(u64::MAX))))
+        Some(Duration::from_micros(
+            segment.start_us.saturating_add(u64::try_from(into).unwrap_or(u64::MAX)),
+        ))
     }
 
     /// Whether the frames behind this chunk may come too late for a decoder, which holds back a few.
     #[must_use]
     pub fn ends_with_still(&self, at: Cursor) -> bool {
-        let is_long = self.segment(at.segment).is_some_and(|(segment, _)| segment.duration_us > MOVING_SEGMENT_US_MAX);
-        self.next(at).chunk == 0 && (is_long || (1..MOVING_FPS_MILLI_MIN).contains(&self.track.fps_milli))
+        let is_long = self
+            .segment(at.segment)
+            .is_some_and(|(segment, _)| segment.duration_us > MOVING_SEGMENT_US_MAX);
+        self.next(at).chunk == 0
+            && (is_long || (1..MOVING_FPS_MILLI_MIN).contains(&self.track.fps_milli))
     }
 
     /// The position after the chunk at `at`.
@@ -177,7 +194,9 @@ impl TrackTimeline {
     pub fn next(&self, at: Cursor) -> Cursor {
         let chunks = self.segment(at.segment).map_or(0, |(segment, _)| segment.chunks.len());
         match at.chunk.checked_add(1) {
-            Some(chunk) if usize::try_from(chunk).is_ok_and(|chunk| chunk < chunks) => Cursor { chunk, ..at },
+            Some(chunk) if usize::try_from(chunk).is_ok_and(|chunk| chunk < chunks) => {
+                Cursor { chunk, ..at }
+            }
             _ => Cursor { segment: at.segment.saturating_add(1), chunk: 0 },
         }
     }
@@ -192,7 +211,8 @@ impl TrackTimeline {
     #[must_use]
     pub fn finite_segment_end(&self, no: u32) -> Duration {
         let end_us = |segment: &Segment| segment.start_us.saturating_add(segment.duration_us);
-        self.segment(no).map_or(Duration::ZERO, |(segment, _)| Duration::from_micros(end_us(segment)))
+        self.segment(no)
+            .map_or(Duration::ZERO, |(segment, _)| Duration::from_micros(end_us(segment)))
     }
 
     /// When the track ends: at the end of its last segment, or until that is loaded, after the duration in the
@@ -200,7 +220,8 @@ impl TrackTimeline {
     #[must_use]
     pub fn end_time(&self) -> Duration {
         let last = self.track.segments.checked_sub(1).and_then(|last| self.segment(last));
-        let known = last.map_or(self.track.duration_us, |(segment, _)| segment.start_us + segment.duration_us);
+        let known = last
+            .map_or(self.track.duration_us, |(segment, _)| segment.start_us + segment.duration_us);
         Duration::from_micros(known).min(self.end.unwrap_or(Duration::MAX))
     }
 }

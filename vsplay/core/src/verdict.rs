@@ -32,7 +32,11 @@ impl Player {
         if self.can_start() {
             let is_first = !self.clock.has_started();
             let stalled = self.clock.start();
-            let message = if is_first { LogMessage::Started { after: now } } else { LogMessage::Resumed { stalled } };
+            let message = if is_first {
+                LogMessage::Started { after: now }
+            } else {
+                LogMessage::Resumed { stalled }
+            };
             effects.push(Effect::Log(message));
         } else if let Some(ending) = self.permanent_failure() {
             self.end_after_reload(ending, effects);
@@ -46,7 +50,9 @@ impl Player {
         if self.waits_for_outputs() {
             self.last_progress = now;
         }
-        if self.is_paused() || now.saturating_sub(self.last_progress) < self.settings.progress_timeout {
+        if self.is_paused()
+            || now.saturating_sub(self.last_progress) < self.settings.progress_timeout
+        {
             return;
         }
         match self.blocked_on().filter(|_| self.clock.has_started()) {
@@ -59,7 +65,9 @@ impl Player {
     fn end_after_reload(&mut self, ending: EndReason, effects: &mut Vec<Effect>) {
         match self.placement_reload {
             PlacementReload::Requested => {}
-            PlacementReload::NothingNewer(at) if self.last_progress <= at => self.finish(ending, effects),
+            PlacementReload::NothingNewer(at) if self.last_progress <= at => {
+                self.finish(ending, effects)
+            }
             PlacementReload::Due | PlacementReload::NothingNewer(_) => {
                 self.placement_reload = PlacementReload::Requested;
                 effects.push(Effect::ReloadPlacement);
@@ -109,13 +117,20 @@ impl Player {
         // Nothing more can be fetched before the buffer is played.
         let is_blocked = ahead > Duration::ZERO && (is_full || self.permanent_failure().is_some());
         let has_any = !self.settings.real_time && self.counters.first_chunk.is_some();
-        has_any || is_complete || is_blocked || ahead >= self.settings.start_buffer || self.can_play_through()
+        has_any
+            || is_complete
+            || is_blocked
+            || ahead >= self.settings.start_buffer
+            || self.can_play_through()
     }
 
     fn can_play_through(&self) -> bool {
         let Some(rate_bps) = self.throughput.recent_bps() else { return false };
         let (position, horizon) = (self.position(), self.horizon());
-        if self.selected().any(|track| self.tracks[track].timeline.segment_at(horizon) == SegmentLookup::Unknown) {
+        if self
+            .selected()
+            .any(|track| self.tracks[track].timeline.segment_at(horizon) == SegmentLookup::Unknown)
+        {
             return false;
         }
         let mut upcoming = Vec::new();
@@ -132,7 +147,9 @@ impl Player {
 
     pub(crate) fn received(&self, buffer: &TrackBuffer, at: Cursor) -> u64 {
         match buffer.slots.get(&at) {
-            Some(BufferSlot::Fetching(fetch, _)) => self.fetches.get(fetch).map_or(0, |fetch| fetch.received_bytes),
+            Some(BufferSlot::Fetching(fetch, _)) => {
+                self.fetches.get(fetch).map_or(0, |fetch| fetch.received_bytes)
+            }
             _ => 0,
         }
     }
@@ -145,7 +162,8 @@ impl Player {
             self.chunk_lost(track, at)
         };
         let lost_part = || {
-            let (track, no) = self.parts.permanent_failure.filter(|part| self.is_blocked_by_part(*part))?;
+            let (track, no) =
+                self.parts.permanent_failure.filter(|part| self.is_blocked_by_part(*part))?;
             Some(EndReason::PartLost { track, no })
         };
         self.tracks.iter().enumerate().find_map(lost_chunk).or_else(lost_part)
@@ -154,7 +172,8 @@ impl Player {
     /// Whether a track needs this part next.
     fn is_blocked_by_part(&self, (track, no): (usize, u32)) -> bool {
         let Some(buffer) = self.tracks.get(track) else { return false };
-        let is_missing = !buffer.is_positioned() || buffer.timeline.segment(buffer.feed_cursor().segment).is_none();
+        let is_missing = !buffer.is_positioned()
+            || buffer.timeline.segment(buffer.feed_cursor().segment).is_none();
         is_missing
             && !buffer.timeline.is_past_end(buffer.feed_cursor())
             && buffer.timeline.missing_parts().next() == Some(no)
@@ -162,8 +181,10 @@ impl Player {
 
     /// The chunk or part that the track with the shortest buffer needs next.
     fn blocked_on(&self) -> Option<EndReason> {
-        let (track, buffer) = self.tracks.iter().enumerate().min_by_key(|(_, buffer)| buffer.buffered_to())?;
-        let part = || buffer.timeline.missing_parts().next().map(|no| EndReason::PartLost { track, no });
+        let (track, buffer) =
+            self.tracks.iter().enumerate().min_by_key(|(_, buffer)| buffer.buffered_to())?;
+        let part =
+            || buffer.timeline.missing_parts().next().map(|no| EndReason::PartLost { track, no });
         self.chunk_lost(track, buffer.feed_cursor()).or_else(part)
     }
 

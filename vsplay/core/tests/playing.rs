@@ -47,7 +47,8 @@ fn plays_to_the_end_in_real_time() {
 
 #[test]
 fn without_real_time_it_plays_as_fast_as_data_arrives() {
-    let mut sim = with_audio(PlayerSettings { real_time: false, ..PlayerSettings::default() }, fast(1));
+    let mut sim =
+        with_audio(PlayerSettings { real_time: false, ..PlayerSettings::default() }, fast(1));
     sim.run(s(60));
     assert_eq!(sim.ended, Some(EndReason::Completed));
     assert!(sim.fed_all());
@@ -61,7 +62,8 @@ fn without_real_time_it_plays_as_fast_as_data_arrives() {
 fn slow_outputs_throttle_fetching() {
     let high_bitrate = TrackShape { segment_bytes: 60_000_000, segments: 6, ..VIDEO };
     for (real_time, shape) in [(false, VIDEO), (true, high_bitrate)] {
-        let settings = PlayerSettings { real_time, memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
+        let settings =
+            PlayerSettings { real_time, memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
         let mut sim = PlayerSim::new(settings, &[shape, AUDIO], vec![SimNode::new(400_000_000, 1)]);
         sim.outputs = false;
         sim.run(s(100));
@@ -81,8 +83,9 @@ fn bandwidth_a_fifth_above_the_bitrate_is_enough() {
     assert_eq!(sim.ended, Some(EndReason::Completed));
     let report = sim.report();
     assert_eq!(report.rebuffer_count, 0, "{report:?}");
-    let started =
-        sim.notes.iter().find_map(|note| if let LogMessage::Started { after } = note { Some(*after) } else { None });
+    let started = sim.notes.iter().find_map(|note| {
+        if let LogMessage::Started { after } = note { Some(*after) } else { None }
+    });
     assert!(started.is_some_and(|after| after < s(12)), "{started:?}");
 }
 
@@ -134,7 +137,13 @@ fn failing_node_is_excluded() {
     assert_eq!(sim.ended, Some(EndReason::Completed));
     let asked = sim.asked.iter().filter(|(node, _)| *node == NodeId(2)).count();
     assert!(asked < 12, "asked {asked} times");
-    let blamed = sim.player.snapshot(sim.now).nodes.into_iter().find(|node| node.id == NodeId(2)).expect("listed");
+    let blamed = sim
+        .player
+        .snapshot(sim.now)
+        .nodes
+        .into_iter()
+        .find(|node| node.id == NodeId(2))
+        .expect("listed");
     assert!(blamed.bad_copies >= 1 && blamed.chunks == 0, "{blamed:?}");
 }
 
@@ -173,9 +182,13 @@ fn lasting_outage_ends_playback() {
 
 #[test]
 fn lost_chunk_ends_playback_only_when_reached() {
-    for (mode, real_time) in [(NodeMode::Corrupting, true), (NodeMode::Empty, true), (NodeMode::Corrupting, false)] {
-        let mut sim =
-            with_audio(PlayerSettings { real_time, ..PlayerSettings::default() }, vec![SimNode::new(40_000_000, 5); 2]);
+    for (mode, real_time) in
+        [(NodeMode::Corrupting, true), (NodeMode::Empty, true), (NodeMode::Corrupting, false)]
+    {
+        let mut sim = with_audio(
+            PlayerSettings { real_time, ..PlayerSettings::default() },
+            vec![SimNode::new(40_000_000, 5); 2],
+        );
         sim.run(s(2));
         let fed = sim.fed[0].len();
         assert!(fed >= 2);
@@ -203,22 +216,32 @@ fn lost_first_chunk_fails_at_once() {
 #[test]
 fn moved_chunks_are_found_after_reloading_placement() {
     for real_time in [true, false] {
-        let mut sim = with_audio(PlayerSettings { real_time, ..PlayerSettings::default() }, fast(4));
+        let mut sim =
+            with_audio(PlayerSettings { real_time, ..PlayerSettings::default() }, fast(4));
         let moved = sim.placement.clone();
         let nodes = [1, 2].map(NodeId).to_vec();
-        sim.send(Event::Placement(Placement { nodes: nodes.clone(), layouts: vec![], ..moved.clone() }));
+        sim.send(Event::Placement(Placement {
+            nodes: nodes.clone(),
+            layouts: vec![],
+            ..moved.clone()
+        }));
         sim.run(s(1));
         nodes.iter().for_each(|id| sim.nodes.get_mut(id).expect("there").mode = NodeMode::Empty);
         sim.newer = Some(moved);
         sim.run(s(200));
-        assert_eq!((&sim.ended, sim.fed_all()), (&Some(EndReason::Completed), true), "real_time: {real_time}");
+        assert_eq!(
+            (&sim.ended, sim.fed_all()),
+            (&Some(EndReason::Completed), true),
+            "real_time: {real_time}"
+        );
         assert!(sim.newer.is_none());
     }
 }
 
 #[test]
 fn change_to_erasure_coding_during_playback() {
-    let mut sim = PlayerSim::with(PlayerSettings::default(), &[VIDEO, AUDIO], fast(5), SimScheme::Striped);
+    let mut sim =
+        PlayerSim::with(PlayerSettings::default(), &[VIDEO, AUDIO], fast(5), SimScheme::Striped);
     let coded = sim.forget_parity();
     let placement = Placement { version: Version(2), ..sim.placement.clone() };
     sim.send(Event::Placement(Placement { scheme: Scheme::Replicate(3), ..sim.placement.clone() }));
@@ -226,7 +249,10 @@ fn change_to_erasure_coding_during_playback() {
     sim.parts = coded;
     sim.send(Event::Placement(placement));
     sim.run(s(1));
-    [1, 2].map(NodeId).iter().for_each(|id| sim.nodes.get_mut(id).expect("there").mode = NodeMode::Dead);
+    [1, 2]
+        .map(NodeId)
+        .iter()
+        .for_each(|id| sim.nodes.get_mut(id).expect("there").mode = NodeMode::Dead);
     sim.run(s(200));
     assert_eq!((&sim.ended, sim.fed_all()), (&Some(EndReason::Completed), true));
     assert!(sim.rebuilt > 0, "two of five nodes had chunks that are needed");
@@ -303,7 +329,12 @@ fn short_seek_uses_the_buffer() {
 
 #[test]
 fn start_and_end_bound_what_is_fetched() {
-    let settings = PlayerSettings { real_time: false, start: s(35), end: Some(s(60)), ..PlayerSettings::default() };
+    let settings = PlayerSettings {
+        real_time: false,
+        start: s(35),
+        end: Some(s(60)),
+        ..PlayerSettings::default()
+    };
     let mut sim = with_audio(settings, fast(1));
     sim.run(s(60));
     assert_eq!(sim.ended, Some(EndReason::Completed));
@@ -316,7 +347,8 @@ fn start_and_end_bound_what_is_fetched() {
 fn video_larger_than_the_memory_limit_plays() {
     let high_bitrate = TrackShape { segment_bytes: 60_000_000, segments: 6, ..VIDEO };
     let settings = PlayerSettings { memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
-    let mut sim = PlayerSim::new(settings, &[high_bitrate, AUDIO], vec![SimNode::new(400_000_000, 1)]);
+    let mut sim =
+        PlayerSim::new(settings, &[high_bitrate, AUDIO], vec![SimNode::new(400_000_000, 1)]);
     sim.run(s(200));
     assert_eq!(sim.ended, Some(EndReason::Completed));
     assert_eq!(sim.report().rebuffer_count, 0);
@@ -336,8 +368,14 @@ fn tracks_of_different_lengths_end_with_the_longest() {
 
 #[test]
 fn subtitles_without_duration_are_fed_from_any_position() {
-    let text =
-        TrackShape { kind: TrackKind::Subtitle, segments: 1, segment_s: 0, segment_bytes: 100, per_part: 1, ..AUDIO };
+    let text = TrackShape {
+        kind: TrackKind::Subtitle,
+        segments: 1,
+        segment_s: 0,
+        segment_bytes: 100,
+        per_part: 1,
+        ..AUDIO
+    };
     for real_time in [true, false] {
         let settings = PlayerSettings { real_time, start: s(15), ..PlayerSettings::default() };
         let mut sim = PlayerSim::new(settings, &[VIDEO, text], fast(1));
@@ -360,16 +398,28 @@ fn striped(settings: PlayerSettings, nodes: u64) -> PlayerSim {
 #[test]
 fn any_two_nodes_of_five_may_be_down_from_the_start() {
     for (a, b) in (1..=5).flat_map(|a| (a + 1..=5).map(move |b| (a, b))) {
-        for (mode, startup_ms) in
-            [(NodeMode::Dead, 500), (NodeMode::Frozen, 1_500), (NodeMode::Corrupting, 2_000), (NodeMode::Empty, 500)]
-        {
+        for (mode, startup_ms) in [
+            (NodeMode::Dead, 500),
+            (NodeMode::Frozen, 1_500),
+            (NodeMode::Corrupting, 2_000),
+            (NodeMode::Empty, 500),
+        ] {
             let mut sim = striped(PlayerSettings::default(), 5);
-            [a, b].iter().for_each(|id| sim.nodes.get_mut(&NodeId(*id)).expect("there").mode = mode);
+            [a, b]
+                .iter()
+                .for_each(|id| sim.nodes.get_mut(&NodeId(*id)).expect("there").mode = mode);
             sim.run(s(200));
-            assert_eq!((sim.ended.clone(), sim.fed_all()), (Some(EndReason::Completed), true), "{a} {b} {mode:?}");
+            assert_eq!(
+                (sim.ended.clone(), sim.fed_all()),
+                (Some(EndReason::Completed), true),
+                "{a} {b} {mode:?}"
+            );
             let report = sim.report();
             assert_eq!(report.rebuffer_count, 0, "{a} {b} {mode:?} {report:?}");
-            assert!(report.startup_ms.is_some_and(|ms| ms < startup_ms), "{a} {b} {mode:?} {report:?}");
+            assert!(
+                report.startup_ms.is_some_and(|ms| ms < startup_ms),
+                "{a} {b} {mode:?} {report:?}"
+            );
             assert!(sim.rebuilt > 0, "{a} {b} {mode:?}");
         }
     }
@@ -385,7 +435,11 @@ fn any_two_nodes_of_five_may_die_while_it_plays() {
             sim.run(s(20));
             sim.nodes.get_mut(&NodeId(b)).expect("there").mode = mode;
             sim.run(s(200));
-            assert_eq!((sim.ended.clone(), sim.fed_all()), (Some(EndReason::Completed), true), "{a} {b} {mode:?}");
+            assert_eq!(
+                (sim.ended.clone(), sim.fed_all()),
+                (Some(EndReason::Completed), true),
+                "{a} {b} {mode:?}"
+            );
             assert_eq!(sim.report().rebuffer_count, 0, "{a} {b} {mode:?}");
         }
     }
@@ -411,22 +465,32 @@ fn rebuild_uses_buffered_neighbours() {
 fn unrecoverable_stripe_ends_playback_when_reached() {
     let mut sim = striped(PlayerSettings::default(), 5);
     sim.run(s(2));
-    [1, 3, 4].iter().for_each(|id| sim.nodes.get_mut(&NodeId(*id)).expect("there").mode = NodeMode::Empty);
+    [1, 3, 4]
+        .iter()
+        .for_each(|id| sim.nodes.get_mut(&NodeId(*id)).expect("there").mode = NodeMode::Empty);
     sim.run(s(300));
     let Some(EndReason::ChunkLost { at, .. }) = sim.ended else { panic!("{:?}", sim.ended) };
     assert!(!sim.fed[at.track].contains(&at));
     let mut sim = striped(PlayerSettings::default(), 5);
     sim.nodes.values_mut().take(3).for_each(|node| node.mode = NodeMode::Frozen);
     sim.run(s(100));
-    assert_eq!(sim.ended, Some(EndReason::StartTimedOut), "members of an unrecoverable stripe are no progress");
+    assert_eq!(
+        sim.ended,
+        Some(EndReason::StartTimedOut),
+        "members of an unrecoverable stripe are no progress"
+    );
     assert!(sim.now <= s(45), "{:?}", sim.now);
 }
 
 #[test]
 fn repeated_chunks_are_copied_from_the_buffer() {
     let video = TrackShape { repeats: true, ..VIDEO };
-    let mut sim =
-        PlayerSim::with(PlayerSettings::default(), &[video], vec![SimNode::new(20_000_000, 5); 5], SimScheme::Striped);
+    let mut sim = PlayerSim::with(
+        PlayerSettings::default(),
+        &[video],
+        vec![SimNode::new(20_000_000, 5); 5],
+        SimScheme::Striped,
+    );
     sim.run(s(2));
     sim.nodes.values_mut().for_each(|node| node.mode = NodeMode::Dead);
     sim.run(s(10));

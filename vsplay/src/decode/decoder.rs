@@ -82,14 +82,17 @@ impl Decoder {
     /// Drops what is played, and has a child at work for this target; none without one.
     pub(crate) fn advance_to(&mut self, position: Duration, target: Option<Target>) {
         let mut starts = self.buffered.iter().map(|chunk| chunk.segment_start);
-        let Some(start) = starts.clone().rfind(|start| *start <= position).or(starts.next()) else { return };
+        let Some(start) = starts.clone().rfind(|start| *start <= position).or(starts.next()) else {
+            return;
+        };
         self.buffered.retain(|chunk| chunk.segment_start >= start);
         if let Some(run) = &mut self.run {
             self.error = run.child.error();
             let has_ended = run.last_segment.is_some_and(|last| start > last);
             // a restart helps only from a later segment
-            let is_behind =
-                position > run.next + BEHIND_MAX && start > run.next && run.began.elapsed() > RESTART_INTERVAL;
+            let is_behind = position > run.next + BEHIND_MAX
+                && start > run.next
+                && run.began.elapsed() > RESTART_INTERVAL;
             if has_ended || is_behind || Some(run.target) != target || self.error.is_some() {
                 self.run = None;
             }
@@ -111,7 +114,13 @@ impl Decoder {
         let (next, options) = target.options(&self.track, start, position);
         let child = FfmpegProcess::spawn(&options, target.block_bytes(), next, &self.reapers)?;
         child.feed(Chunk::Memory(self.track.init.clone().into()));
-        let run = self.run.insert(DecodeRun { child, target, next, began: Instant::now(), last_segment: None });
+        let run = self.run.insert(DecodeRun {
+            child,
+            target,
+            next,
+            began: Instant::now(),
+            last_segment: None,
+        });
         for buffered in &self.buffered {
             run.child.feed(buffered.chunk.clone());
             if buffered.is_flushed {

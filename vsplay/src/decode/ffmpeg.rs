@@ -63,8 +63,11 @@ impl FfmpegProcess {
         reapers: &TaskTracker,
     ) -> Result<Self, String> {
         let ffmpeg = find_ffmpeg().ok_or("ffmpeg is not installed")?;
-        let mut child = command(ffmpeg, options).spawn().map_err(|error| format!("cannot start ffmpeg: {error}"))?;
-        let (Some(stdin), Some(stdout), Some(stderr)) = (child.stdin.take(), child.stdout.take(), child.stderr.take())
+        let mut child = command(ffmpeg, options)
+            .spawn()
+            .map_err(|error| format!("cannot start ffmpeg: {error}"))?;
+        let (Some(stdin), Some(stdout), Some(stderr)) =
+            (child.stdin.take(), child.stdout.take(), child.stderr.take())
         else {
             return Err("ffmpeg has no pipes".to_owned());
         };
@@ -122,16 +125,49 @@ fn kill_group(id: Option<u32>) {
 
 fn command(ffmpeg: PathBuf, options: &str) -> Command {
     let mut command = Command::new(ffmpeg);
-    command.args(["-nostdin", "-hide_banner", "-loglevel", "error", "-max_alloc", ALLOCATION_BYTES_MAX]);
-    command.args(["-protocol_whitelist", "pipe", "-format_whitelist", FORMATS, "-probesize", PROBE_BYTES]);
-    command.args(["-max_pixels", PIXELS_MAX, "-copyts", "-filter_threads", "1", "-f", "mp4", "-i", "pipe:0"]);
+    command.args([
+        "-nostdin",
+        "-hide_banner",
+        "-loglevel",
+        "error",
+        "-max_alloc",
+        ALLOCATION_BYTES_MAX,
+    ]);
+    command.args([
+        "-protocol_whitelist",
+        "pipe",
+        "-format_whitelist",
+        FORMATS,
+        "-probesize",
+        PROBE_BYTES,
+    ]);
+    command.args([
+        "-max_pixels",
+        PIXELS_MAX,
+        "-copyts",
+        "-filter_threads",
+        "1",
+        "-f",
+        "mp4",
+        "-i",
+        "pipe:0",
+    ]);
     command.args(options.split(' ')).arg("pipe:1");
-    command.process_group(0).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
+    command
+        .process_group(0)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .kill_on_drop(true);
     command
 }
 
 /// Writes the init segment, which comes first in the queue, and then the chunks.
-async fn feed(mut stdin: ChildStdin, mut queue: mpsc::UnboundedReceiver<Chunk>, position: Duration) -> io::Result<()> {
+async fn feed(
+    mut stdin: ChildStdin,
+    mut queue: mpsc::UnboundedReceiver<Chunk>,
+    position: Duration,
+) -> io::Result<()> {
     let Some(init) = queue.recv().await else { return Ok(()) };
     let init = init.read()?;
     stdin.write_all(&init).await?;
@@ -157,7 +193,9 @@ async fn from_keyframe(
         let Ok(pieces) = splitter.push(&chunk) else { break };
         for piece in pieces {
             let Mp4Piece::Fragment(fragment) = piece else { continue };
-            if fragment.start == FragmentStart::Key && Duration::from_micros(fragment.start_us) <= position {
+            if fragment.start == FragmentStart::Key
+                && Duration::from_micros(fragment.start_us) <= position
+            {
                 keyframe_offset = offset;
             }
             offset += fragment.bytes.len();

@@ -46,7 +46,12 @@ impl Target {
     }
 
     /// The time of the first block, and the output options of ffmpeg, for input that begins at `start`.
-    pub(super) fn options(self, track: &Track, start: Duration, position: Duration) -> (Duration, String) {
+    pub(super) fn options(
+        self,
+        track: &Track,
+        start: Duration,
+        position: Duration,
+    ) -> (Duration, String) {
         match self {
             Self::Picture { width, height } => {
                 let picture = Picture::from_init(&track.init).unwrap_or_default();

@@ -13,11 +13,19 @@ use crate::chunk_store::Chunk;
 
 /// A decoder that was fed one segment, which ffmpeg makes with these arguments.
 fn decoder_of(args: &str) -> Decoder {
-    let args = format!("-v error -f lavfi -i {args} -c:v libx264 -crf 5 -movflags +delay_moov+frag_keyframe -f mp4 -");
-    let mut track = Command::new("ffmpeg").args(args.split_whitespace()).output().expect("ffmpeg runs").stdout;
-    let segment = track.split_off(track.windows(4).position(|kind| kind == b"moof").expect("it has a fragment") - 4);
-    let mut decoder =
-        Decoder::new(0, Track { init: track, ..Track::new("v0", TrackKind::Video, "h264") }, TaskTracker::new());
+    let args = format!(
+        "-v error -f lavfi -i {args} -c:v libx264 -crf 5 -movflags +delay_moov+frag_keyframe -f mp4 -"
+    );
+    let mut track =
+        Command::new("ffmpeg").args(args.split_whitespace()).output().expect("ffmpeg runs").stdout;
+    let segment = track.split_off(
+        track.windows(4).position(|kind| kind == b"moof").expect("it has a fragment") - 4,
+    );
+    let mut decoder = Decoder::new(
+        0,
+        Track { init: track, ..Track::new("v0", TrackKind::Video, "h264") },
+        TaskTracker::new(),
+    );
     decoder.feed(Duration::ZERO, Chunk::Memory(segment.into()));
     decoder.flush();
     decoder
@@ -52,7 +60,8 @@ async fn a_slide_is_shown_before_the_next_one_is_fetched_and_after_its_end() {
 
 #[tokio::test]
 async fn fields_are_not_shown_as_combs() {
-    let decoder = decoder_of("color=black:32x32:r=50,geq=20+40*N:128:128,interlace -frames 3 -flags +ildct");
+    let decoder =
+        decoder_of("color=black:32x32:r=50,geq=20+40*N:128:128,interlace -frames 3 -flags +ildct");
     let [upper, lower] = pixels_at(decoder, Duration::ZERO).await;
     assert_close(upper, lower);
 }

@@ -29,13 +29,22 @@ impl VideoDecoders {
     }
 
     /// The frame for this position if it is a new one. Without a size nothing is decoded.
-    pub(crate) fn advance_to(&mut self, position: Duration, pixels: Option<(usize, usize)>) -> Option<Frame> {
+    pub(crate) fn advance_to(
+        &mut self,
+        position: Duration,
+        pixels: Option<(usize, usize)>,
+    ) -> Option<Frame> {
         let due = position + DISPLAY_DELAY;
         while self.0.get(1).is_some_and(|(from, _)| *from <= due) {
             self.0.pop_front();
         }
-        for (from, decoder) in self.0.iter_mut().take_while(|(from, _)| *from <= position + HEAD_START) {
-            decoder.advance_to(position.max(*from), pixels.map(|(width, height)| Target::Picture { width, height }));
+        for (from, decoder) in
+            self.0.iter_mut().take_while(|(from, _)| *from <= position + HEAD_START)
+        {
+            decoder.advance_to(
+                position.max(*from),
+                pixels.map(|(width, height)| Target::Picture { width, height }),
+            );
         }
         let (_, decoder) = self.0.front_mut()?;
         let (_, rgb) = std::iter::from_fn(|| decoder.next_block(due)).last()?;

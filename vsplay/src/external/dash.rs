@@ -69,7 +69,8 @@ impl DashServer {
             }
             timelines.push(timeline);
         }
-        let failed = |error| Failure::new(ErrorCode::LocalFile, "cannot listen on 127.0.0.1").because(error);
+        let failed =
+            |error| Failure::new(ErrorCode::LocalFile, "cannot listen on 127.0.0.1").because(error);
         let listener = TcpListener::bind("127.0.0.1:0").await.map_err(failed)?;
         let secret = format!("/{:032x}", rand::random::<u128>());
         let base = format!("http://{}{secret}", listener.local_addr().map_err(failed)?);
@@ -82,11 +83,15 @@ impl DashServer {
             reader: engine.reader.clone(),
             chunks: ChunkClient::new(),
         };
-        let routes = Router::new().route("/video.mpd", get(manifest)).route("/{track}/{file}", get(file));
+        let routes =
+            Router::new().route("/video.mpd", get(manifest)).route("/{track}/{file}", get(file));
         let app = Router::new().nest(&secret, routes).with_state(Arc::new(source));
         Ok(Self {
             url: format!("{base}/video.mpd"),
-            subtitles_url: engine.player.selected_of(TrackKind::Subtitle).map(|track| format!("{base}/{track}/0.vtt")),
+            subtitles_url: engine
+                .player
+                .selected_of(TrackKind::Subtitle)
+                .map(|track| format!("{base}/{track}/0.vtt")),
             window,
             _task: AbortOnDropHandle::new(tokio::spawn(axum::serve(listener, app).into_future())),
         })
@@ -94,10 +99,16 @@ impl DashServer {
 }
 
 fn manifest(timelines: &[TrackTimeline]) -> String {
-    let media = timelines.iter().enumerate().filter(|(_, timeline)| timeline.track().kind != TrackKind::Subtitle);
+    let media = timelines
+        .iter()
+        .enumerate()
+        .filter(|(_, timeline)| timeline.track().kind != TrackKind::Subtitle);
     // ffmpeg would cut a fraction off
-    let seconds =
-        media.clone().map(|(_, timeline)| timeline.track().duration_us.div_ceil(1_000_000)).max().unwrap_or(0);
+    let seconds = media
+        .clone()
+        .map(|(_, timeline)| timeline.track().duration_us.div_ceil(1_000_000))
+        .max()
+        .unwrap_or(0);
     let sets: String = media.map(|(index, timeline)| adaptation_set(index, timeline)).collect();
     format!(
         "<MPD xmlns='urn:mpeg:dash:schema:mpd:2011' profiles='urn:mpeg:dash:profile:isoff-live:2011' type='static' \
@@ -107,10 +118,12 @@ fn manifest(timelines: &[TrackTimeline]) -> String {
 
 fn adaptation_set(index: usize, timeline: &TrackTimeline) -> String {
     let track = timeline.track();
-    let (kind, bps) = (track.kind.as_str(), track.bytes * 8 / (track.duration_us / 1_000_000).max(1));
+    let (kind, bps) =
+        (track.kind.as_str(), track.bytes * 8 / (track.duration_us / 1_000_000).max(1));
     let segments = (0..).map_while(|no| timeline.segment(no));
-    let times: String =
-        segments.map(|(segment, _)| format!("<S t='{}' d='{}'/>", segment.start_us, segment.duration_us)).collect();
+    let times: String = segments
+        .map(|(segment, _)| format!("<S t='{}' d='{}'/>", segment.start_us, segment.duration_us))
+        .collect();
     format!(
         "<AdaptationSet mimeType='{kind}/mp4'><Representation id='{index}' bandwidth='{bps}'>\
          <SegmentTemplate timescale='1000000' startNumber='0' initialization='{index}/init.mp4' media='{index}/$Number$.m4s'>\
@@ -129,7 +142,8 @@ async fn file(
     };
     let (segment, _): (&Segment, _) = timeline.segment(no).ok_or(StatusCode::NOT_FOUND)?;
     let (bytes, chunks) = (segment.bytes(), stream::iter((0..).take(segment.chunks.len())));
-    let body = chunks.then(move |chunk| source.clone().chunk(ChunkIndex { track, segment: no, chunk }));
+    let body =
+        chunks.then(move |chunk| source.clone().chunk(ChunkIndex { track, segment: no, chunk }));
     Ok(([(CONTENT_LENGTH, bytes)], Body::from_stream(body)).into_response())
 }
 
@@ -143,10 +157,14 @@ impl Source {
                 return chunk.read();
             }
             let window = self.window.borrow().clone();
-            let is_coming =
-                timeline.start_time(at.cursor()) < Some(window.end) && timeline.segment_end(at.segment) > window.start;
+            let is_coming = timeline.start_time(at.cursor()) < Some(window.end)
+                && timeline.segment_end(at.segment) > window.start;
             if began.elapsed() > if is_coming { BUFFER_WAIT_MAX } else { SEEK_WAIT } {
-                return self.reader.chunk(&self.chunks, part, chunk).await.map_err(io::Error::other);
+                return self
+                    .reader
+                    .chunk(&self.chunks, part, chunk)
+                    .await
+                    .map_err(io::Error::other);
             }
             tokio::time::sleep(BUFFER_POLL).await;
         }

@@ -15,7 +15,9 @@ const CONNECT_POLL: Duration = Duration::from_millis(20);
 /// The command that does the same in mpv.
 pub(super) fn command(event: &Event) -> Option<Value> {
     Some(match event {
-        Event::Pause | Event::Resume => json!(["set_property", "pause", matches!(event, Event::Pause)]),
+        Event::Pause | Event::Resume => {
+            json!(["set_property", "pause", matches!(event, Event::Pause)])
+        }
         Event::Seek(to) => json!(["seek", to.as_secs_f64(), "absolute"]),
         Event::Speed(speed) => json!(["set_property", "speed", speed]),
         _ => return None,
@@ -52,7 +54,10 @@ pub(super) async fn talk(
     let line = |command: Value| format!("{}\n", json!({ "command": command }));
     to_mpv
         .write_all(
-            ["time-pos", "pause", "speed"].map(|name| line(json!(["observe_property", 1, name]))).concat().as_bytes(),
+            ["time-pos", "pause", "speed"]
+                .map(|name| line(json!(["observe_property", 1, name])))
+                .concat()
+                .as_bytes(),
         )
         .await?;
     let mut changes = BufReader::new(from_mpv).lines();

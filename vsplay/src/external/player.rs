@@ -26,8 +26,7 @@ use crate::{
 /// A greater difference of positions is a seek. A program that exits closer to the end has played the video.
 const JUMP: Duration = Duration::from_secs(2);
 /// The buffer is ours: mpv reads only a little ahead.
-const MPV_ARGS: &str =
-    "--quiet --no-input-terminal --msg-level=all=error --no-ytdl --no-resume-playback --cache-secs=5";
+const MPV_ARGS: &str = "--quiet --no-input-terminal --msg-level=all=error --no-ytdl --no-resume-playback --cache-secs=5";
 const FFPLAY_ARGS: &str = "-v error -stats -autoexit";
 
 #[derive(Debug)]
@@ -56,11 +55,15 @@ impl ExternalPlayer {
                 .hint(format!("install it: `sudo apt install {package}`"))
         };
         let server = DashServer::start(engine).await?;
-        let socket_dir = tempfile::tempdir()
-            .map_err(|error| Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error))?;
+        let socket_dir = tempfile::tempdir().map_err(|error| {
+            Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error)
+        })?;
         let socket = socket_dir.path().join("mpv");
         let mut command = Command::new(program);
-        command.args(arguments(engine, options, &server, &socket)).arg(&server.url).env_remove("http_proxy");
+        command
+            .args(arguments(engine, options, &server, &socket))
+            .arg(&server.url)
+            .env_remove("http_proxy");
         let mut child = command
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -76,10 +79,14 @@ impl ExternalPlayer {
         let (report, events) = mpsc::unbounded_channel();
         let ipc = (options.player == PlayerKind::Mpv).then(|| {
             let (commands, queue) = mpsc::unbounded_channel();
-            (commands, AbortOnDropHandle::new(tokio::spawn(mpv::talk(socket, queue, report.clone()))))
+            (
+                commands,
+                AbortOnDropHandle::new(tokio::spawn(mpv::talk(socket, queue, report.clone()))),
+            )
         });
-        let on_clock =
-            move |seconds| drop(Duration::try_from_secs_f64(seconds).map(|at| report.send(Event::Heard(at))));
+        let on_clock = move |seconds| {
+            drop(Duration::try_from_secs_f64(seconds).map(|at| report.send(Event::Heard(at))))
+        };
         let message = AbortOnDropHandle::new(tokio::spawn(async move {
             let (out, err) = tokio::join!(read_stderr(stdout), read_clock(stderr, on_clock));
             if out.is_empty() { err } else { sanitize(&out) }
@@ -102,7 +109,10 @@ impl ExternalPlayer {
         match (mpv::command(event), &self.ipc) {
             (None, _) => Ok(false),
             (Some(command), Some((commands, _))) => Ok(commands.send(command).is_ok()),
-            (Some(_), None) => Err(Failure::new(ErrorCode::NotSupported, "ffplay takes keys only in its own window")),
+            (Some(_), None) => Err(Failure::new(
+                ErrorCode::NotSupported,
+                "ffplay takes keys only in its own window",
+            )),
         }
     }
 
@@ -115,24 +125,27 @@ impl ExternalPlayer {
         }
         while let Ok(event) = self.events.try_recv() {
             match event {
-                Event::Heard(position) => (self.position, self.has_played) = (position.min(end), true),
+                Event::Heard(position) => {
+                    (self.position, self.has_played) = (position.min(end), true)
+                }
                 event => engine.dispatch(event),
             }
         }
         let event = match exited {
-            Ok(None) if self.position.abs_diff(engine.player.position()) > JUMP => Event::Seek(self.position),
+            Ok(None) if self.position.abs_diff(engine.player.position()) > JUMP => {
+                Event::Seek(self.position)
+            }
             Ok(None) => Event::Heard(self.position),
             // ffplay exits with 0 after an error too
             Ok(Some(status)) if status.success() && self.has_played => {
-                if self.position + JUMP < end {
-                    Event::Quit
-                } else {
-                    Event::Seek(end)
-                }
+                if self.position + JUMP < end { Event::Quit } else { Event::Seek(end) }
             }
             _ => {
-                let why =
-                    tokio::time::timeout(JUMP, &mut self.message).await.ok().and_then(Result::ok).unwrap_or_default();
+                let why = tokio::time::timeout(JUMP, &mut self.message)
+                    .await
+                    .ok()
+                    .and_then(Result::ok)
+                    .unwrap_or_default();
                 return Err(Failure::new(ErrorCode::LocalFile, format!("{} failed", self.program))
                     .because(why)
                     .hint("play in the terminal: `--player builtin`"));
@@ -148,11 +161,17 @@ impl ExternalPlayer {
     }
 }
 
-fn arguments(engine: &Engine, options: &Options, server: &DashServer, socket: &Path) -> Vec<String> {
+fn arguments(
+    engine: &Engine,
+    options: &Options,
+    server: &DashServer,
+    socket: &Path,
+) -> Vec<String> {
     let title = sanitize(&engine.manifest.video.title);
     let start_s = Some(engine.player.position().as_secs_f64()).filter(|start_s| *start_s > 0.0);
     let is_mpv = options.player == PlayerKind::Mpv;
-    let mut args: Vec<_> = if is_mpv { MPV_ARGS } else { FFPLAY_ARGS }.split(' ').map(str::to_owned).collect();
+    let mut args: Vec<_> =
+        if is_mpv { MPV_ARGS } else { FFPLAY_ARGS }.split(' ').map(str::to_owned).collect();
     if is_mpv {
         args.extend([
             format!("--input-ipc-server={}", socket.display()),
@@ -163,7 +182,9 @@ fn arguments(engine: &Engine, options: &Options, server: &DashServer, socket: &P
         args.extend(server.subtitles_url.iter().map(|url| format!("--sub-file={url}")));
     } else {
         args.extend(["-window_title".to_owned(), title]);
-        args.extend(start_s.into_iter().flat_map(|start_s| ["-ss".to_owned(), start_s.to_string()]));
+        args.extend(
+            start_s.into_iter().flat_map(|start_s| ["-ss".to_owned(), start_s.to_string()]),
+        );
     }
     args
 }

@@ -63,7 +63,9 @@ impl Control {
             Self::Subs { track } => select(engine, TrackKind::Subtitle, track)?,
             Self::Exclude { node } | Self::Include { node } => {
                 let id = engine.node_infos().keys().find(|id| id.to_string() == *node);
-                let id = id.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node `{node}`")))?;
+                let id = id.ok_or_else(|| {
+                    Failure::new(ErrorCode::NotFound, format!("no node `{node}`"))
+                })?;
                 Event::Exclude(*id, matches!(self, Self::Exclude { .. }))
             }
             Self::Next | Self::Quit => Event::Quit,
@@ -89,8 +91,15 @@ fn no_track(kind: TrackKind) -> &'static str {
 pub(crate) fn choices(engine: &Engine, kind: TrackKind) -> (Vec<String>, usize) {
     let player = &engine.player;
     let is_needed = kind == TrackKind::Audio && player.selected_of(TrackKind::Video).is_none();
-    let tracks: Vec<_> = (!is_needed).then_some(None).into_iter().chain(player.tracks_of(kind).map(Some)).collect();
-    let chosen = player.selected_of(kind).filter(|_| kind != TrackKind::Video || !player.adapts_quality());
-    let name = |track: &Option<usize>| track.map_or(no_track(kind), |track| &player.track(track).name).to_owned();
-    (tracks.iter().map(name).collect(), tracks.iter().position(|track| *track == chosen).unwrap_or(0))
+    let tracks: Vec<_> =
+        (!is_needed).then_some(None).into_iter().chain(player.tracks_of(kind).map(Some)).collect();
+    let chosen =
+        player.selected_of(kind).filter(|_| kind != TrackKind::Video || !player.adapts_quality());
+    let name = |track: &Option<usize>| {
+        track.map_or(no_track(kind), |track| &player.track(track).name).to_owned()
+    };
+    (
+        tracks.iter().map(name).collect(),
+        tracks.iter().position(|track| *track == chosen).unwrap_or(0),
+    )
 }

@@ -34,7 +34,10 @@ use vs_core::{
 };
 use vs_wire::v1::NodeInfo;
 use vsplay_core::{
-    event::{BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, Generation, MediaSource},
+    event::{
+        BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, Generation,
+        MediaSource,
+    },
     placement::Placement,
     player::Player,
     report::Report,
@@ -111,16 +114,25 @@ impl Engine {
         // a file's writer keeps its chunks in memory, and without real time a long buffer is of no use
         let spills = settings.real_time && options.output.is_none();
         let in_flight_bytes = (settings.concurrency * CHUNK_BYTES_MAX) as u64;
-        let buffered = ChunkStore::new(spills.then_some(memory_bytes_max.saturating_sub(in_flight_bytes)));
-        settings.memory_bytes_max = memory_bytes_max.saturating_add(if spills { SPILL_BYTES_MAX } else { 0 });
+        let buffered =
+            ChunkStore::new(spills.then_some(memory_bytes_max.saturating_sub(in_flight_bytes)));
+        settings.memory_bytes_max =
+            memory_bytes_max.saturating_add(if spills { SPILL_BYTES_MAX } else { 0 });
         let player = Player::new(
             settings,
-            MediaSource { asset: manifest.asset, tracks: selected, alternatives, placement, connect },
+            MediaSource {
+                asset: manifest.asset,
+                tracks: selected,
+                alternatives,
+                placement,
+                connect,
+            },
         );
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let timeout = options.settings.progress_timeout;
-        let refreshing = transfer::spawn_refresh(reader.clone(), cluster.clone(), timeout, events.clone());
+        let refreshing =
+            transfer::spawn_refresh(reader.clone(), cluster.clone(), timeout, events.clone());
         Ok(Self {
             player,
             nodes: manifest.nodes.clone(),
@@ -165,7 +177,8 @@ impl Engine {
     }
 
     pub(crate) fn report(&self) -> Report {
-        self.player.report(self.now(), self.outputs.reports(&self.player.selected().collect::<Vec<_>>()))
+        self.player
+            .report(self.now(), self.outputs.reports(&self.player.selected().collect::<Vec<_>>()))
     }
 
     /// Its bytes are those in memory.
@@ -185,7 +198,11 @@ impl Engine {
 
     /// Keeps the sound going, and sets the clock by it.
     pub(crate) fn play_sound(&mut self) {
-        match self.presenter.as_mut().map_or(Ok(None), |presenter| presenter.play_sound(&self.player)) {
+        match self
+            .presenter
+            .as_mut()
+            .map_or(Ok(None), |presenter| presenter.play_sound(&self.player))
+        {
             Ok(heard) => self.dispatch(heard.map_or(Event::Tick, Event::Heard)),
             Err(why) => self.notify(&format!("no sound: {why}")),
         }
@@ -219,7 +236,9 @@ impl Engine {
                 self.store_chunk(fetch, &bytes);
                 self.dispatch(Event::Rebuilt { fetch });
             }
-            EngineEvent::Rebuilt { fetch, bytes: None } => self.dispatch(Event::RebuildFailed { fetch }),
+            EngineEvent::Rebuilt { fetch, bytes: None } => {
+                self.dispatch(Event::RebuildFailed { fetch })
+            }
             EngineEvent::ChunkFailed { fetch, error } => {
                 let why = transfer::fetch_failure(&error);
                 tracing::debug!(%error, "transfer failed");
@@ -236,7 +255,9 @@ impl Engine {
                 self.part_failure = Some(failure);
                 self.dispatch(Event::PartFailed { track, no, is_permanent });
             }
-            EngineEvent::Written { at, generation } => self.dispatch(Event::Consumed { at, generation }),
+            EngineEvent::Written { at, generation } => {
+                self.dispatch(Event::Consumed { at, generation })
+            }
             EngineEvent::OutputFailed(error) => {
                 self.write_error.get_or_insert(error);
                 self.dispatch(Event::Quit);
@@ -256,9 +277,12 @@ impl Engine {
     }
 
     fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes) {
-        let stored = self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
+        let stored =
+            self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
         if let Some(Err(error)) = stored {
-            self.notify(&format!("the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"));
+            self.notify(&format!(
+                "the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"
+            ));
             self.dispatch(Event::LimitBytes(self.memory_bytes_max));
         }
     }
@@ -286,14 +310,28 @@ impl Engine {
     fn run_effect(&mut self, effect: Effect) -> Option<Event> {
         match effect {
             Effect::FetchPart { track, no } => {
-                transfer::fetch_part(self.reader.clone(), self.tracks.clone(), track, no, self.events.clone());
+                transfer::fetch_part(
+                    self.reader.clone(),
+                    self.tracks.clone(),
+                    track,
+                    no,
+                    self.events.clone(),
+                );
             }
-            Effect::FetchChunk { fetch, at, hash, node, .. } => return self.fetch_chunk(fetch, at, hash, node),
+            Effect::FetchChunk { fetch, at, hash, node, .. } => {
+                return self.fetch_chunk(fetch, at, hash, node);
+            }
             Effect::Rebuild { fetch, at, group, member, from } => {
-                tracing::debug!(track = at.track, segment = at.segment, chunk = at.chunk, "rebuild");
+                tracing::debug!(
+                    track = at.track,
+                    segment = at.segment,
+                    chunk = at.chunk,
+                    "rebuild"
+                );
                 let mut members = vec![None; group.members.len()];
                 from.iter().for_each(|(member, piece)| {
-                    members[*member] = lock(&self.buffered).get(*piece).and_then(|chunk| chunk.read().ok())
+                    members[*member] =
+                        lock(&self.buffered).get(*piece).and_then(|chunk| chunk.read().ok())
                 });
                 transfer::rebuild(fetch, group, members, member, self.events.clone());
             }
@@ -302,29 +340,51 @@ impl Engine {
                     transfer.abort();
                 }
             }
-            Effect::Restart { tracks, .. } => self.presenter.as_mut()?.restart(&self.player, &tracks),
-            Effect::Switch { track, from } => self.presenter.as_mut()?.switch(&self.player, track, from),
+            Effect::Restart { tracks, .. } => {
+                self.presenter.as_mut()?.restart(&self.player, &tracks)
+            }
+            Effect::Switch { track, from } => {
+                self.presenter.as_mut()?.switch(&self.player, track, from)
+            }
             Effect::Feed { at, generation } => return self.feed(at, generation),
             Effect::Release { piece } => lock(&self.buffered).remove(piece),
             Effect::Ping { node } => {
                 if let Some(info) = self.nodes.get(&node) {
-                    transfer::ping(self.chunks.clone(), node, info.addr.clone(), self.events.clone());
+                    transfer::ping(
+                        self.chunks.clone(),
+                        node,
+                        info.addr.clone(),
+                        self.events.clone(),
+                    );
                 }
             }
-            Effect::ReloadPlacement => transfer::reload_placement(self.reader.clone(), self.events.clone()),
-            Effect::CountView => transfer::count_view(self.cluster.clone(), self.manifest.id.to_string(), self.timeout),
+            Effect::ReloadPlacement => {
+                transfer::reload_placement(self.reader.clone(), self.events.clone())
+            }
+            Effect::CountView => transfer::count_view(
+                self.cluster.clone(),
+                self.manifest.id.to_string(),
+                self.timeout,
+            ),
             Effect::Log(message) => self.add_log_line(&message.to_string()),
             Effect::Finish(ending) => self.ending = Some(ending),
         }
         None
     }
 
-    fn fetch_chunk(&mut self, fetch: FetchId, at: ChunkIndex, hash: ChunkHash, node: NodeId) -> Option<Event> {
+    fn fetch_chunk(
+        &mut self,
+        fetch: FetchId,
+        at: ChunkIndex,
+        hash: ChunkHash,
+        node: NodeId,
+    ) -> Option<Event> {
         let Some(info) = self.nodes.get(&node) else {
             return Some(Event::ChunkFailed { fetch, why: FetchFailure::Unavailable });
         };
         tracing::debug!(%node, track = at.track, segment = at.segment, chunk = at.chunk, "fetch");
-        let request = ChunkFetch { fetch, addr: info.addr.clone(), asset: self.player.asset(), hash };
+        let request =
+            ChunkFetch { fetch, addr: info.addr.clone(), asset: self.player.asset(), hash };
         let transfer = transfer::fetch_chunk(self.chunks.clone(), request, self.events.clone());
         self.transfers.insert(fetch, (at, transfer));
         None
@@ -336,8 +396,10 @@ impl Engine {
             Ok(bytes) => bytes,
             Err(error) => {
                 let failure =
-                    Failure::new(ErrorCode::LocalFile, "cannot read the buffer back from the disk").because(error);
-                self.write_error = Some(WriteError::Failed(failure.hint("keep it in memory: `--mem 4GiB`")));
+                    Failure::new(ErrorCode::LocalFile, "cannot read the buffer back from the disk")
+                        .because(error);
+                self.write_error =
+                    Some(WriteError::Failed(failure.hint("keep it in memory: `--mem 4GiB`")));
                 return Some(Event::Quit);
             }
         };
@@ -376,7 +438,9 @@ impl Engine {
         }
         match self.ending.clone() {
             None | Some(EndReason::Quit) => Ok(()),
-            Some(EndReason::Completed) if self.player.plays_whole_video() => self.outputs.verify_tracks(&self.player),
+            Some(EndReason::Completed) if self.player.plays_whole_video() => {
+                self.outputs.verify_tracks(&self.player)
+            }
             Some(EndReason::Completed) => Ok(()),
             Some(EndReason::ChunkLost { at, hash }) => Err(self.chunk_lost(at, hash)),
             Some(EndReason::PartLost { track, no }) => Err(self.part_lost(track, no)),
@@ -388,14 +452,18 @@ impl Engine {
         let track = &self.tracks[at.track].name;
         let position = format!("track {track}, segment {}, chunk {}", at.segment, at.chunk);
         let mut failure =
-            Failure::new(ErrorCode::Integrity, format!("no intact copy of chunk {}", hash.short())).because(position);
+            Failure::new(ErrorCode::Integrity, format!("no intact copy of chunk {}", hash.short()))
+                .because(position);
         failure.why.extend(self.errors_of(|other| other == at));
         let id = self.manifest.id.short();
         failure.hint(format!("`vsctl show {id}` shows the state of its chunks"))
     }
 
     fn part_lost(&self, track: usize, no: u32) -> Failure {
-        let what = format!("part {no} of the manifest of track {} is unavailable", self.tracks[track].name);
+        let what = format!(
+            "part {no} of the manifest of track {} is unavailable",
+            self.tracks[track].name
+        );
         match &self.part_failure {
             Some(failure) => Failure { why: vec![failure.to_string()], what, ..failure.clone() },
             None => Failure::new(ErrorCode::Integrity, what),

@@ -70,7 +70,8 @@ impl Monitor {
 
     pub(crate) fn sample(&mut self, engine: &Engine) {
         let now = engine.snapshot();
-        let fetched_bytes = now.bytes_fetched - std::mem::replace(&mut self.counted_bytes, now.bytes_fetched);
+        let fetched_bytes =
+            now.bytes_fetched - std::mem::replace(&mut self.counted_bytes, now.bytes_fetched);
         if self.history.len() == SAMPLES_MAX {
             self.history.pop_front();
         }
@@ -93,10 +94,16 @@ impl Monitor {
             }
             None => Consensus { age: None, state: None },
         };
-        let facts = |info: &NodeInfo| NodeFacts { zone: sanitize(&info.zone), state: sanitize(&info.state) };
-        let mut nodes: HashMap<_, _> = engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
+        let facts = |info: &NodeInfo| NodeFacts {
+            zone: sanitize(&info.zone),
+            state: sanitize(&info.state),
+        };
+        let mut nodes: HashMap<_, _> =
+            engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
         // The cluster status is newer than the node states in the manifest.
-        for info in consensus.state.iter().filter(|_| consensus.is_fresh()).flat_map(|state| &state.nodes) {
+        for info in
+            consensus.state.iter().filter(|_| consensus.is_fresh()).flat_map(|state| &state.nodes)
+        {
             nodes.entry(NodeId(info.id)).and_modify(|known| known.state = sanitize(&info.state));
         }
         (consensus, nodes)

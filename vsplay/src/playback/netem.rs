@@ -35,7 +35,10 @@ pub(super) fn install(links: &[Link], manifest: &VideoManifest) {
     let mut nodes: Vec<_> = manifest.nodes.values().collect();
     nodes.sort_by_key(|node| node.id);
     let links = nodes.iter().zip(links.iter().cycle()).flat_map(|(node, link)| {
-        node.addr.to_socket_addrs().unwrap_or_default().map(|addr| (addr, Mutex::new((link.clone(), Instant::now()))))
+        node.addr
+            .to_socket_addrs()
+            .unwrap_or_default()
+            .map(|addr| (addr, Mutex::new((link.clone(), Instant::now()))))
     });
     inject_link_faults(Arc::new(Links(links.collect())));
 }
@@ -58,9 +61,14 @@ impl LinkProxy for Links {
 }
 
 /// A request takes the whole round trip, and its answer the time that the bandwidth allows.
-async fn shape(link: &Mutex<(Link, Instant)>, mut player: DuplexStream, mut node: TcpStream) -> io::Result<()> {
+async fn shape(
+    link: &Mutex<(Link, Instant)>,
+    mut player: DuplexStream,
+    mut node: TcpStream,
+) -> io::Result<()> {
     let profile = lock(link).0.profile;
-    let (mut request, mut answer, mut connection_free) = (vec![0; BLOCK_BYTES], vec![0; BLOCK_BYTES], Instant::now());
+    let (mut request, mut answer, mut connection_free) =
+        (vec![0; BLOCK_BYTES], vec![0; BLOCK_BYTES], Instant::now());
     loop {
         tokio::select! {
             read = player.read(&mut request) => {
@@ -80,6 +88,7 @@ async fn shape(link: &Mutex<(Link, Instant)>, mut player: DuplexStream, mut node
 }
 
 fn occupy(free: &mut Instant, bytes: usize, rate_bps: f64) -> Instant {
-    *free = (Instant::now() - TIMER_SLACK).max(*free) + Duration::from_secs_f64(bytes as f64 * 8.0 / rate_bps);
+    *free = (Instant::now() - TIMER_SLACK).max(*free)
+        + Duration::from_secs_f64(bytes as f64 * 8.0 / rate_bps);
     *free
 }

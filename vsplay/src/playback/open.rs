@@ -42,8 +42,12 @@ impl Library {
         }
         let tracks = tracks::select_tracks(&manifest.tracks, &options.tracks)
             .map_err(|failure| explain_missing_tracks(failure, &manifest))?;
-        let end =
-            tracks.selected.iter().map(|track| Duration::from_micros(track.duration_us)).max().unwrap_or_default();
+        let end = tracks
+            .selected
+            .iter()
+            .map(|track| Duration::from_micros(track.duration_us))
+            .max()
+            .unwrap_or_default();
         if options.settings.start >= end && !end.is_zero() {
             let (start, end) = (unit::format_hms(options.settings.start), unit::format_hms(end));
             return Err(Failure::new(
@@ -53,16 +57,29 @@ impl Library {
         }
 
         let end = options.settings.end.unwrap_or(end);
-        let resumed =
-            if options.resumes { positions::load(manifest.id).filter(|position| *position < end) } else { None };
+        let resumed = if options.resumes {
+            positions::load(manifest.id).filter(|position| *position < end)
+        } else {
+            None
+        };
         options.settings.start = resumed.unwrap_or(options.settings.start);
         if let Some(links) = &options.netem {
             netem::install(links, &manifest);
         }
-        let mut engine =
-            Engine::new(cluster, VideoReader::new(manifest, stale), tracks, &options, connect, began).await?;
+        let mut engine = Engine::new(
+            cluster,
+            VideoReader::new(manifest, stale),
+            tracks,
+            &options,
+            connect,
+            began,
+        )
+        .await?;
         if let Some(position) = resumed {
-            engine.notify(&format!("resumed at {}; --no-resume starts over", unit::format_hms(position)));
+            engine.notify(&format!(
+                "resumed at {}; --no-resume starts over",
+                unit::format_hms(position)
+            ));
         }
         Ok(engine)
     }
@@ -74,12 +91,21 @@ fn explain_missing_tracks(failure: Failure, manifest: &VideoManifest) -> Failure
     if manifest.tracks.iter().any(|track| track.kind != vs_core::manifest::TrackKind::Original) {
         return failure;
     }
-    let is_processing = matches!(manifest.video.status(), VideoStatus::Uploading | VideoStatus::Processing);
+    let is_processing =
+        matches!(manifest.video.status(), VideoStatus::Uploading | VideoStatus::Processing);
     let id = manifest.id.short();
-    let what = if is_processing { "the video is still being processed" } else { "the video has no tracks to play" };
+    let what = if is_processing {
+        "the video is still being processed"
+    } else {
+        "the video has no tracks to play"
+    };
     let code = if is_processing { ErrorCode::Conflict } else { ErrorCode::NotSupported };
     let failure = Failure::new(code, what);
-    let failure = if manifest.video.note.is_empty() { failure } else { failure.because(&manifest.video.note) };
+    let failure = if manifest.video.note.is_empty() {
+        failure
+    } else {
+        failure.because(&manifest.video.note)
+    };
     match is_processing {
         true => failure.hint(format!("`vsctl show {id}` shows when it is ready")),
         false => failure.hint(format!("download the original: `vsctl download {id}`")),

@@ -53,7 +53,11 @@ pub(crate) struct Outputs {
 
 impl Outputs {
     /// Opens the files and writes the init segments.
-    pub(crate) async fn open(tracks: &[Track], output: Option<&Path>, events: &EventSender) -> Result<Self, Failure> {
+    pub(crate) async fn open(
+        tracks: &[Track],
+        output: Option<&Path>,
+        events: &EventSender,
+    ) -> Result<Self, Failure> {
         let mut outputs = Vec::new();
         for (no, track) in tracks.iter().enumerate() {
             let path = output.and_then(|path| path_for(path, track, no == 0));
@@ -64,7 +68,13 @@ impl Outputs {
             let mut hasher = Hasher::default();
             hasher.update(&track.init);
             let bytes = u64::try_from(track.init.len()).unwrap_or(u64::MAX);
-            outputs.push(TrackOutput { name: track.name.clone(), hasher, bytes, file, is_fed: false });
+            outputs.push(TrackOutput {
+                name: track.name.clone(),
+                hasher,
+                bytes,
+                file,
+                is_fed: false,
+            });
         }
         Ok(Self { tracks: outputs })
     }
@@ -75,7 +85,10 @@ impl Outputs {
         track.hasher.update(bytes);
         track.is_fed = true;
         track.bytes += u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        track.file.as_ref().is_none_or(|file| file.chunks.send((at, generation, bytes.clone())).is_err())
+        track
+            .file
+            .as_ref()
+            .is_none_or(|file| file.chunks.send((at, generation, bytes.clone())).is_err())
     }
 
     /// Waits until everything is written.
@@ -179,10 +192,13 @@ async fn write_all(
 
 pub(crate) fn write_failure(path: &Path, error: &io::Error) -> Failure {
     let code = match error.kind() {
-        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => ErrorCode::NoSpace,
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
+            ErrorCode::NoSpace
+        }
         _ => ErrorCode::LocalFile,
     };
-    let name = if is_stdout(path) { "standard output".to_owned() } else { path.display().to_string() };
+    let name =
+        if is_stdout(path) { "standard output".to_owned() } else { path.display().to_string() };
     Failure::new(code, format!("cannot write {name}")).because(error)
 }
 
@@ -193,7 +209,13 @@ mod tests {
     #[test]
     fn full_disk_has_its_own_error_code() {
         let path = Path::new("x");
-        assert_eq!(write_failure(path, &io::ErrorKind::StorageFull.into()).code, ErrorCode::NoSpace);
-        assert_eq!(write_failure(path, &io::ErrorKind::PermissionDenied.into()).code, ErrorCode::LocalFile);
+        assert_eq!(
+            write_failure(path, &io::ErrorKind::StorageFull.into()).code,
+            ErrorCode::NoSpace
+        );
+        assert_eq!(
+            write_failure(path, &io::ErrorKind::PermissionDenied.into()).code,
+            ErrorCode::LocalFile
+        );
     }
 }

@@ -13,7 +13,12 @@ fn folder() -> io::Result<PathBuf> {
 }
 
 pub(crate) fn load(video: VideoId) -> Option<Duration> {
-    fs::read_to_string(folder().ok()?.join(video.to_string())).ok()?.trim().parse().ok().map(Duration::from_millis)
+    fs::read_to_string(folder().ok()?.join(video.to_string()))
+        .ok()?
+        .trim()
+        .parse()
+        .ok()
+        .map(Duration::from_millis)
 }
 
 pub(crate) fn save(video: VideoId, position: Duration, duration: Duration) -> io::Result<()> {

@@ -4,7 +4,10 @@ use std::time::{Duration, Instant};
 
 use tokio_util::task::TaskTracker;
 use vs_core::manifest::TrackKind;
-use vsplay_core::{event::ChunkIndex, picture::Frame, player::Player, snapshot::PlaybackState, subtitles::Subtitles};
+use vsplay_core::{
+    event::ChunkIndex, picture::Frame, player::Player, snapshot::PlaybackState,
+    subtitles::Subtitles,
+};
 
 use crate::{
     chunk_store::Chunk,
@@ -37,7 +40,9 @@ impl Presenter {
         for &track in tracks {
             match player.track(track).kind {
                 TrackKind::Video => self.switch(player, track, Duration::ZERO),
-                TrackKind::Audio if !self.is_silent => self.sound = Some(self.decoder(player, track)),
+                TrackKind::Audio if !self.is_silent => {
+                    self.sound = Some(self.decoder(player, track))
+                }
                 _ => {}
             }
         }
@@ -62,18 +67,26 @@ impl Presenter {
         if kind == TrackKind::Subtitle {
             self.webvtt.extend_from_slice(bytes);
             self.subtitles = Subtitles::parse(&String::from_utf8_lossy(&self.webvtt));
-        } else if let Some(decoder) =
-            self.video.latest_first().chain(&mut self.sound).find(|decoder| decoder.index == at.track)
+        } else if let Some(decoder) = self
+            .video
+            .latest_first()
+            .chain(&mut self.sound)
+            .find(|decoder| decoder.index == at.track)
         {
             decoder.feed(player.segment_start(at), chunk);
-            if player.is_last_chunk(at) || (kind == TrackKind::Video && player.ends_with_still(at)) {
+            if player.is_last_chunk(at) || (kind == TrackKind::Video && player.ends_with_still(at))
+            {
                 decoder.flush();
             }
         }
     }
 
     /// The frame for this position, if it is a new one.
-    pub(crate) fn next_frame(&mut self, position: Duration, pixels: Option<(usize, usize)>) -> Option<Frame> {
+    pub(crate) fn next_frame(
+        &mut self,
+        position: Duration,
+        pixels: Option<(usize, usize)>,
+    ) -> Option<Frame> {
         let frame = self.video.advance_to(position, pixels);
         self.awaited_frame.take_if(|_| frame.is_some() || pixels.is_none());
         frame
@@ -82,21 +95,23 @@ impl Presenter {
     /// The position that is heard, if any. An error says why there is no sound, and comes once.
     pub(super) fn play_sound(&mut self, player: &Player) -> Result<Option<Duration>, String> {
         self.awaited_frame.take_if(|_| {
-            player.state() == PlaybackState::Playing && self.first_chunk.is_none_or(|at| at.elapsed() > FRAME_WAIT_MAX)
+            player.state() == PlaybackState::Playing
+                && self.first_chunk.is_none_or(|at| at.elapsed() > FRAME_WAIT_MAX)
         });
         self.sound.take_if(|_| self.is_silent);
-        if let Some(error) = self.sound.take_if(|decoder| decoder.error.is_some()).and_then(|decoder| decoder.error) {
+        if let Some(error) =
+            self.sound.take_if(|decoder| decoder.error.is_some()).and_then(|decoder| decoder.error)
+        {
             return Err(error);
         }
         let Some(decoder) = &mut self.sound else {
             self.speaker = None;
             return Ok(self.awaited_frame);
         };
-        let heard = self.speaker.get_or_insert_with(|| Speaker::open(self.reapers.clone())).advance(
-            player,
-            decoder,
-            self.awaited_frame.is_some(),
-        );
+        let heard = self
+            .speaker
+            .get_or_insert_with(|| Speaker::open(self.reapers.clone()))
+            .advance(player, decoder, self.awaited_frame.is_some());
         self.is_silent = heard.is_err() && self.speaker.as_ref().is_some_and(Speaker::has_given_up);
         heard
             .map(|heard| self.awaited_frame.or(heard))

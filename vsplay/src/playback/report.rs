@@ -90,7 +90,11 @@ impl From<&Engine> for Status {
             nodes: snapshot.nodes.iter().map(node).collect(),
             video: engine.manifest.id.to_string(),
             speed: snapshot.speed,
-            tracks: engine.player.selected().map(|track| engine.tracks[track].name.clone()).collect(),
+            tracks: engine
+                .player
+                .selected()
+                .map(|track| engine.tracks[track].name.clone())
+                .collect(),
             hedges: snapshot.hedges,
             switches: snapshot.switches,
             spilled_bytes: engine.spilled_bytes(),

@@ -81,7 +81,11 @@ pub(crate) struct ChunkFetch {
     pub(crate) hash: ChunkHash,
 }
 
-pub(crate) fn fetch_chunk(chunks: ChunkClient, request: ChunkFetch, events: EventSender) -> AbortHandle {
+pub(crate) fn fetch_chunk(
+    chunks: ChunkClient,
+    request: ChunkFetch,
+    events: EventSender,
+) -> AbortHandle {
     let task = async move {
         let ChunkFetch { fetch, addr, asset, hash } = request;
         let mut reported: Option<Instant> = None;
@@ -112,7 +116,8 @@ pub(crate) fn rebuild(
 ) {
     tokio::spawn(async move {
         let rebuilt = tokio::task::spawn_blocking(move || group.rebuild(&members, &[member]));
-        let bytes = rebuilt.await.ok().and_then(Result::ok).and_then(|members| members.into_iter().next());
+        let bytes =
+            rebuilt.await.ok().and_then(Result::ok).and_then(|members| members.into_iter().next());
         let _ = events.send(EngineEvent::Rebuilt { fetch, bytes: bytes.map(Bytes::from) }).await;
     });
 }
@@ -125,7 +130,13 @@ pub(crate) fn fetch_failure(error: &ChunkError) -> FetchFailure {
     }
 }
 
-pub(crate) fn fetch_part(reader: Arc<VideoReader>, tracks: Arc<[Track]>, track: usize, no: u32, events: EventSender) {
+pub(crate) fn fetch_part(
+    reader: Arc<VideoReader>,
+    tracks: Arc<[Track]>,
+    track: usize,
+    no: u32,
+    events: EventSender,
+) {
     tokio::spawn(async move {
         let before = reader.manifest();
         let read = reader.part(&tracks[track].name, no).await;
@@ -146,7 +157,11 @@ pub(crate) fn fetch_part(reader: Arc<VideoReader>, tracks: Arc<[Track]>, track: 
 pub(crate) fn is_permanent(failure: &Failure) -> bool {
     matches!(
         failure.code,
-        ErrorCode::Integrity | ErrorCode::NotFound | ErrorCode::Invalid | ErrorCode::Denied | ErrorCode::NotSupported
+        ErrorCode::Integrity
+            | ErrorCode::NotFound
+            | ErrorCode::Invalid
+            | ErrorCode::Denied
+            | ErrorCode::NotSupported
     )
 }
 

@@ -38,12 +38,15 @@ impl PlayList {
 
     /// Begins to fetch the next video once all the rest of this one is buffered.
     pub(super) fn prefetch(&mut self, current: &Engine, screen_lines: u32) {
-        let is_due = self.prefetch.is_none() && current.player.selected().all(|track| current.player.is_fed(track));
+        let is_due = self.prefetch.is_none()
+            && current.player.selected().all(|track| current.player.is_fed(track));
         let Some(video) = self.videos.front().filter(|_| is_due).cloned() else { return };
         let (library, (take, mut taken)) = (self.library.clone(), oneshot::channel());
         let task = tokio::spawn(async move {
             let mut engine = library.open(&video, Instant::now()).await.ok()?;
-            [Event::ScreenLines(screen_lines), Event::Prefetch].into_iter().for_each(|event| engine.dispatch(event));
+            [Event::ScreenLines(screen_lines), Event::Prefetch]
+                .into_iter()
+                .for_each(|event| engine.dispatch(event));
             loop {
                 tokio::select! {
                     () = engine.process_next_event() => {}
@@ -65,7 +68,9 @@ impl PlayList {
                     notices.iter().for_each(|notice: &String| engine.notify(notice));
                     return Ok(Some(engine));
                 }
-                Err(failure) if matches!(failure.code.exit_status(), Exit::Unavailable) => return Err(failure),
+                Err(failure) if matches!(failure.code.exit_status(), Exit::Unavailable) => {
+                    return Err(failure);
+                }
                 Err(failure) => {
                     notices.push(format!("skipped {video}: {}", failure.what));
                     self.skipped = Some(failure);
@@ -73,7 +78,9 @@ impl PlayList {
             }
         }
         notices.pop();
-        self.skipped.take().map_or(Ok(None), |failure| Err(notices.into_iter().fold(failure, Failure::because)))
+        self.skipped
+            .take()
+            .map_or(Ok(None), |failure| Err(notices.into_iter().fold(failure, Failure::because)))
     }
 
     async fn open(&mut self, video: &str, began: Instant) -> Result<Engine, Failure> {
@@ -89,7 +96,8 @@ impl PlayList {
 
 /// The playable videos whose tag `folder` is this one or below it.
 async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failure> {
-    let consistency = if library.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
+    let consistency =
+        if library.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
     let mut request = v1::ListVideosRequest {
         consistency: consistency.into(),
         limit: PAGE_ITEMS_MAX,
@@ -98,15 +106,21 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
     };
     let (mut found, prefix) = (Vec::new(), fold(folder) + "/");
     loop {
-        let list = |client: Client, request| async move { client.meta().list_videos(request).await };
-        let page = library.cluster.query(library.options.settings.progress_timeout, request.clone(), list).await?.value;
+        let list =
+            |client: Client, request| async move { client.meta().list_videos(request).await };
+        let page = library
+            .cluster
+            .query(library.options.settings.progress_timeout, request.clone(), list)
+            .await?
+            .value;
         for video in page.items {
             let path = video
                 .tags
                 .iter()
                 .find(|tag| tag.key == "folder")
                 .map(|tag| fold(&format!("{}/{}", tag.value, video.file_name)));
-            found.extend(path.filter(|path| path.starts_with(&prefix)).map(|path| (path, video.id)));
+            found
+                .extend(path.filter(|path| path.starts_with(&prefix)).map(|path| (path, video.id)));
         }
         request.page_token = page.next_page_token;
         if request.page_token.is_empty() {
@@ -114,8 +128,11 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
         }
     }
     if found.is_empty() {
-        return Err(Failure::new(ErrorCode::NotFound, format!("no video in the folder `{folder}`"))
-            .hint("see the tag `folder`: `vsctl ls --columns title,tags`"));
+        return Err(Failure::new(
+            ErrorCode::NotFound,
+            format!("no video in the folder `{folder}`"),
+        )
+        .hint("see the tag `folder`: `vsctl ls --columns title,tags`"));
     }
     found.sort_by_cached_key(|(path, _)| with_padded_numbers(path));
     Ok(found.into_iter().map(|(_, id)| id).collect())
@@ -124,6 +141,7 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
 /// Puts episode 2 before episode 10.
 fn with_padded_numbers(path: &str) -> Vec<u8> {
     let runs = path.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
-    let zeros = |run: &[u8]| if run[0].is_ascii_digit() { 20_usize.saturating_sub(run.len()) } else { 0 };
+    let zeros =
+        |run: &[u8]| if run[0].is_ascii_digit() { 20_usize.saturating_sub(run.len()) } else { 0 };
     runs.flat_map(|run| std::iter::repeat_n(b'0', zeros(run)).chain(run.iter().copied())).collect()
 }

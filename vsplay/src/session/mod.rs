@@ -45,7 +45,11 @@ const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 const SAVE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Plays to the end of the list, or until the user quits. `began` is the start of the process.
-pub(crate) async fn run(options: Options, connection: &ClientConfig, began: Instant) -> Result<Exit, Failure> {
+pub(crate) async fn run(
+    options: Options,
+    connection: &ClientConfig,
+    began: Instant,
+) -> Result<Exit, Failure> {
     // Keys are read from /dev/tty, so that `vsctl upload -q video.mp4 | xargs vsplay` works.
     let has_keys = std::io::stdin().is_terminal() || std::fs::File::open("/dev/tty").is_ok();
     let has_terminal = std::io::stdout().is_terminal() && has_keys;
@@ -54,7 +58,8 @@ pub(crate) async fn run(options: Options, connection: &ClientConfig, began: Inst
         return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
             .hint(format!("play without one: `vsplay --headless {video}`")));
     }
-    let (mut signal, options) = (stop_signal(options.player.program().is_some()).boxed(), Arc::new(options));
+    let (mut signal, options) =
+        (stop_signal(options.player.program().is_some()).boxed(), Arc::new(options));
     let connect = async {
         let (cluster, connecting) = (connection.failover_client(), Instant::now());
         cluster.client(connection.timeout.value).await?;
@@ -104,7 +109,11 @@ struct Session {
 }
 
 impl Session {
-    async fn play_all(&mut self, connection: &ClientConfig, mut began: Instant) -> Result<Exit, Failure> {
+    async fn play_all(
+        &mut self,
+        connection: &ClientConfig,
+        mut began: Instant,
+    ) -> Result<Exit, Failure> {
         loop {
             let next = tokio::select! {
                 next = self.list.next(began) => next?,
@@ -116,7 +125,9 @@ impl Session {
             }
             let played = self.play(&mut engine).await;
             self.finish(&mut engine, played).await?;
-            if self.exit != Exit::Ok || !(std::mem::take(&mut self.wants_next) || engine.is_completed()) {
+            if self.exit != Exit::Ok
+                || !(std::mem::take(&mut self.wants_next) || engine.is_completed())
+            {
                 return Ok(self.exit);
             }
             began = Instant::now();
@@ -141,7 +152,8 @@ impl Session {
         }
         let mut monitor = Monitor::new(self.is_watched().then(|| engine.cluster.clone()));
         let presents = self.dashboard.is_some() || self.options.player != PlayerKind::None;
-        let [mut presenting, mut seconds, mut saving] = [PRESENT_INTERVAL, STATUS_INTERVAL, SAVE_INTERVAL].map(ticks);
+        let [mut presenting, mut seconds, mut saving] =
+            [PRESENT_INTERVAL, STATUS_INTERVAL, SAVE_INTERVAL].map(ticks);
         saving.reset();
         while !engine.has_ended() {
             tokio::select! {
@@ -179,7 +191,8 @@ impl Session {
         }
         let (position, pixels) =
             (engine.player.position(), self.dashboard.as_ref().and_then(Dashboard::picture_pixels));
-        let frame = engine.presenter.as_mut().and_then(|presenter| presenter.next_frame(position, pixels));
+        let frame =
+            engine.presenter.as_mut().and_then(|presenter| presenter.next_frame(position, pixels));
         if let Some(dashboard) = &mut self.dashboard {
             dashboard.show(engine, monitor, frame);
         }
@@ -190,7 +203,8 @@ impl Session {
         if self.is_watched() {
             monitor.sample(engine);
         }
-        self.list.prefetch(engine, self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines));
+        self.list
+            .prefetch(engine, self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines));
         if let Some(status) = &mut self.status
             && !status.write(engine)?
             && self.options.headless
@@ -221,7 +235,10 @@ impl Session {
 
     fn control(&mut self, engine: &mut Engine, control: &Control) -> Result<(), Failure> {
         if self.options.tracks.is_fixed
-            && matches!(control, Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. })
+            && matches!(
+                control,
+                Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. }
+            )
         {
             return Err(Failure::new(
                 ErrorCode::NotSupported,
@@ -237,15 +254,22 @@ impl Session {
     }
 
     fn save_position(&self, engine: &mut Engine) {
-        let duration = Duration::from_micros(engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0));
+        let duration = Duration::from_micros(
+            engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0),
+        );
         if self.options.saves_position
-            && let Err(error) = positions::save(engine.manifest.id, engine.player.position(), duration)
+            && let Err(error) =
+                positions::save(engine.manifest.id, engine.player.position(), duration)
         {
             engine.add_log_line(&format!("cannot save the position: {error}"));
         }
     }
 
-    async fn finish(&mut self, engine: &mut Engine, played: Result<(), Failure>) -> Result<(), Failure> {
+    async fn finish(
+        &mut self,
+        engine: &mut Engine,
+        played: Result<(), Failure>,
+    ) -> Result<(), Failure> {
         self.save_position(engine);
         self.is_silent = engine.presenter.as_ref().is_some_and(|presenter| presenter.is_silent);
         OptionFuture::from(self.external.take().map(ExternalPlayer::close)).await;
@@ -254,7 +278,8 @@ impl Session {
         if let (Ok(()), Some(status)) = (&ended, &mut self.status) {
             status.write(engine)?;
         }
-        let written = self.options.report.as_ref().map_or(Ok(()), |path| write_report(path, &report));
+        let written =
+            self.options.report.as_ref().map_or(Ok(()), |path| write_report(path, &report));
         // The error that ended the playback matters more than a failure to write the report.
         if let (Err(failure), Err(_)) = (&written, &ended) {
             self.dashboard = None;
@@ -269,7 +294,10 @@ impl Session {
 }
 
 /// What can end a wait while nothing plays.
-async fn interrupted(signal: &mut BoxFuture<'static, Exit>, dashboard: &mut Option<Dashboard>) -> Exit {
+async fn interrupted(
+    signal: &mut BoxFuture<'static, Exit>,
+    dashboard: &mut Option<Dashboard>,
+) -> Exit {
     tokio::select! {
         exit = signal => exit,
         Some(exit) = OptionFuture::from(dashboard.as_mut().map(Dashboard::wait_for_quit)) => exit,

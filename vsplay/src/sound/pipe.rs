@@ -60,11 +60,20 @@ pub(super) const PROGRAMS: [Program; 4] = [
 
 impl Program {
     /// Plays until the program fails, and returns why.
-    pub(super) async fn play(&self, stream: &SharedStream, reapers: &TaskTracker) -> io::Result<Infallible> {
+    pub(super) async fn play(
+        &self,
+        stream: &SharedStream,
+        reapers: &TaskTracker,
+    ) -> io::Result<Infallible> {
         let mut command = Command::new(self.name);
-        command.args(self.args.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        command
+            .args(self.args.split(' '))
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped());
         let mut child = command.kill_on_drop(true).spawn()?;
-        let (stdin, stderr) = child.stdin.take().zip(child.stderr.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        let (stdin, stderr) =
+            child.stdin.take().zip(child.stderr.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         // also when this future is dropped
         let (_stop, stopped) = oneshot::channel::<()>();
         reapers.spawn(async move {
@@ -104,8 +113,10 @@ impl Program {
             lock(stream).fill(&mut block);
             timeout(OUTPUT_TIMEOUT, stdin.write_all(&block)).await??;
             let mut stream = lock(stream);
-            if let Some(played_s) =
-                self.latency_s.map(|latency_s| stream.written_s - latency_s).filter(|played_s| *played_s > 0.0)
+            if let Some(played_s) = self
+                .latency_s
+                .map(|latency_s| stream.written_s - latency_s)
+                .filter(|played_s| *played_s > 0.0)
             {
                 stream.set_played(played_s);
             }

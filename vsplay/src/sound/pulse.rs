@@ -18,10 +18,18 @@ use crate::{chunk_store::lock, decode::target::SAMPLE_RATE};
 const BUFFER_BYTES: u32 = 19_200;
 const TIMING_INTERVAL: Duration = Duration::from_millis(50);
 
-pub(super) async fn play(stream: &SharedStream) -> Result<Infallible, Box<dyn Error + Send + Sync>> {
-    let client = timeout(OUTPUT_TIMEOUT, spawn_blocking(|| Client::from_env(c"vsplay"))).await???;
-    let sample_spec = SampleSpec { format: SampleFormat::S16Le, channels: 2, sample_rate: SAMPLE_RATE };
-    let mut params = PlaybackStreamParams { sample_spec, channel_map: ChannelMap::stereo(), ..Default::default() };
+pub(super) async fn play(
+    stream: &SharedStream,
+) -> Result<Infallible, Box<dyn Error + Send + Sync>> {
+    let client =
+        timeout(OUTPUT_TIMEOUT, spawn_blocking(|| Client::from_env(c"vsplay"))).await???;
+    let sample_spec =
+        SampleSpec { format: SampleFormat::S16Le, channels: 2, sample_rate: SAMPLE_RATE };
+    let mut params = PlaybackStreamParams {
+        sample_spec,
+        channel_map: ChannelMap::stereo(),
+        ..Default::default()
+    };
     params.buffer_attr.target_length = BUFFER_BYTES;
     params.flags.adjust_latency = true;
     let source = stream.clone();
@@ -29,11 +37,15 @@ pub(super) async fn play(stream: &SharedStream) -> Result<Infallible, Box<dyn Er
         lock(&source).fill(out);
         out.len()
     };
-    let playback = timeout(OUTPUT_TIMEOUT, client.create_playback_stream(params, fill.as_playback_source())).await??;
+    let playback =
+        timeout(OUTPUT_TIMEOUT, client.create_playback_stream(params, fill.as_playback_source()))
+            .await??;
     loop {
         let timing = timeout(OUTPUT_TIMEOUT, playback.timing_info()).await??;
         if timing.playing {
-            lock(stream).set_played(timing.read_offset as f64 / BYTES_PER_SECOND - timing.sink_usec as f64 / 1e6);
+            lock(stream).set_played(
+                timing.read_offset as f64 / BYTES_PER_SECOND - timing.sink_usec as f64 / 1e6,
+            );
         }
         sleep(TIMING_INTERVAL).await;
     }

@@ -69,8 +69,11 @@ impl Speaker {
             self.has_given_up = is_final;
             return Err(reasons);
         }
-        let (position, speed, is_playing) =
-            (player.position(), player.speed(), player.state() == PlaybackState::Playing && !waits_for_frame);
+        let (position, speed, is_playing) = (
+            player.position(),
+            player.speed(),
+            player.state() == PlaybackState::Playing && !waits_for_frame,
+        );
         decoder.advance_to(position, Some(Target::Sound { speed }));
         let (mut stream, run) = (lock(&self.stream), (player.generation(), speed));
         let is_new = self.run.replace(run) != Some(run);
@@ -87,7 +90,10 @@ impl Speaker {
         }
         stream.queue.retain(|(time, _)| *time + LATE_MAX.mul_f64(speed) >= position);
         let is_waiting = self.waiting_since.elapsed() < START_WAIT_MAX && decoder.error.is_none();
-        let heard = stream.heard().map(|heard| heard.max(self.position)).or(is_waiting.then_some(self.position));
+        let heard = stream
+            .heard()
+            .map(|heard| heard.max(self.position))
+            .or(is_waiting.then_some(self.position));
         self.position = heard.unwrap_or(position);
         Ok(heard)
     }
@@ -100,7 +106,11 @@ impl Drop for Speaker {
     }
 }
 
-async fn play_on_any(stream: SharedStream, reapers: TaskTracker, report: mpsc::Sender<(String, bool)>) {
+async fn play_on_any(
+    stream: SharedStream,
+    reapers: TaskTracker,
+    report: mpsc::Sender<(String, bool)>,
+) {
     let (mut has_worked, mut is_reported) = (false, false);
     'search: loop {
         let mut reasons = std::collections::BTreeMap::new();
@@ -122,7 +132,9 @@ async fn play_on_any(stream: SharedStream, reapers: TaskTracker, report: mpsc::S
             }
         }
         if !std::mem::replace(&mut is_reported, true) {
-            let _ = report.send((reasons.into_values().collect::<Vec<_>>().join("\n"), !has_worked)).await;
+            let _ = report
+                .send((reasons.into_values().collect::<Vec<_>>().join("\n"), !has_worked))
+                .await;
         }
         if !has_worked {
             return;

@@ -63,6 +63,9 @@ impl Stream {
         let now_s = played_s + at.elapsed().as_secs_f64();
         self.marks.retain(|(seconds, _)| seconds.end > now_s);
         let (seconds, time) = self.marks.front()?;
-        Some(Duration::try_from_secs_f64(time.as_secs_f64() + (now_s - seconds.start) * self.speed).unwrap_or_default())
+        Some(
+            Duration::try_from_secs_f64(time.as_secs_f64() + (now_s - seconds.start) * self.speed)
+                .unwrap_or_default(),
+        )
     }
 }

@@ -34,7 +34,11 @@ pub(crate) struct Abilities {
 }
 
 /// `has_sixel`: the terminal says so, and tells the size of its cells.
-pub(crate) fn detect(variable: impl Fn(&str) -> Option<String>, has_color: bool, has_sixel: bool) -> Abilities {
+pub(crate) fn detect(
+    variable: impl Fn(&str) -> Option<String>,
+    has_color: bool,
+    has_sixel: bool,
+) -> Abilities {
     if !has_color {
         return Abilities { best: Ascii, best_of_characters: Ascii, palette: Palette::None };
     }
@@ -42,7 +46,8 @@ pub(crate) fn detect(variable: impl Fn(&str) -> Option<String>, has_color: bool,
     let known = TERMINALS.into_iter().find(|(name, start, ..)| is(name, start));
     let (mut best, mut best_of_characters) = match known {
         Some((name @ "VTE_VERSION", ..))
-            if variable(name).and_then(|version| version.parse().ok()) >= Some(VTE_WITH_OCTANTS) =>
+            if variable(name).and_then(|version| version.parse().ok())
+                >= Some(VTE_WITH_OCTANTS) =>
         {
             (Octant, Octant)
         }
@@ -60,6 +65,12 @@ pub(crate) fn detect(variable: impl Fn(&str) -> Option<String>, has_color: bool,
     } else if best != Kitty {
         best = if has_sixel { Sixel } else { best_of_characters };
     }
-    let is_true = is("COLORTERM", "truecolor") || is("COLORTERM", "24bit") || (known.is_some() && !is_multiplexed);
-    Abilities { best, best_of_characters, palette: if is_true { Palette::True } else { Palette::Indexed } }
+    let is_true = is("COLORTERM", "truecolor")
+        || is("COLORTERM", "24bit")
+        || (known.is_some() && !is_multiplexed);
+    Abilities {
+        best,
+        best_of_characters,
+        palette: if is_true { Palette::True } else { Palette::Indexed },
+    }
 }

@@ -37,8 +37,13 @@ fn sequence(parameters: &[u8], last: u8) -> Token {
         b'D' => KeyCode::Left,
         b'Z' => KeyCode::BackTab,
         b'n' => return Token::Ready,
-        b'c' if parameters.split(|byte| *byte == b';').any(|attribute| attribute == b"4") => return Token::HasSixel,
+        b'c' if parameters.split(|byte| *byte == b';').any(|attribute| attribute == b"4") => {
+            return Token::HasSixel;
+        }
         _ => return Token::Unknown,
     };
-    Token::Key(KeyEvent::new(code, if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE }))
+    Token::Key(KeyEvent::new(
+        code,
+        if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE },
+    ))
 }

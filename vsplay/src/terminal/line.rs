@@ -91,7 +91,11 @@ fn duplicate(stream: &impl AsFd) -> io::Result<File> {
 
 impl Terminal {
     pub(crate) fn open() -> io::Result<(Self, Line)> {
-        let input = if io::stdin().is_terminal() { duplicate(&io::stdin())? } else { File::open("/dev/tty")? };
+        let input = if io::stdin().is_terminal() {
+            duplicate(&io::stdin())?
+        } else {
+            File::open("/dev/tty")?
+        };
         let mut output = duplicate(&io::stdout())?;
         enable_raw_mode()?;
         let ((pressed, keys), (answered, answers)) = (unbounded_channel(), mpsc::channel());
@@ -103,7 +107,9 @@ impl Terminal {
             std::process::exit(101);
         }));
         let has_sixel = terminal.has_sixel.clone();
-        thread::Builder::new().name("keys".to_owned()).spawn(move || read(input, &pressed, &answered, &has_sixel))?;
+        thread::Builder::new()
+            .name("keys".to_owned())
+            .spawn(move || read(input, &pressed, &answered, &has_sixel))?;
         let open = [(Instant::now(), 0)].into();
         output.write_all(&[ENTER, STATUS_REQUEST].concat())?;
         let mut line = Line {
@@ -136,13 +142,19 @@ impl Drop for Terminal {
 fn restore() {
     IS_RESTORED.store(true, Ordering::Relaxed);
     let (done, written) = mpsc::channel();
-    let _ = thread::Builder::new()
-        .spawn(move || done.send(duplicate(&io::stdout()).and_then(|mut out| out.write_all(LEAVE))));
+    let _ = thread::Builder::new().spawn(move || {
+        done.send(duplicate(&io::stdout()).and_then(|mut out| out.write_all(LEAVE)))
+    });
     let _ = written.recv_timeout(RESTORE_TIMEOUT);
     let _ = disable_raw_mode();
 }
 
-fn read(mut input: File, keys: &UnboundedSender<KeyEvent>, answers: &Sender<Instant>, has_sixel: &AtomicBool) {
+fn read(
+    mut input: File,
+    keys: &UnboundedSender<KeyEvent>,
+    answers: &Sender<Instant>,
+    has_sixel: &AtomicBool,
+) {
     let (mut pending, mut block) = (Vec::new(), [0; 256]);
     while let Ok(count @ 1..) = input.read(&mut block) {
         pending.extend_from_slice(&block[..count]);
@@ -155,7 +167,10 @@ fn read(mut input: File, keys: &UnboundedSender<KeyEvent>, answers: &Sender<Inst
                 Token::Unknown => {}
             }
         }
-        if pending == [0x1b] && poll(&mut [PollFd::new(input.as_fd(), PollFlags::POLLIN)], ESCAPE_TIMEOUT_MS) == Ok(0) {
+        if pending == [0x1b]
+            && poll(&mut [PollFd::new(input.as_fd(), PollFlags::POLLIN)], ESCAPE_TIMEOUT_MS)
+                == Ok(0)
+        {
             pending.clear();
             let _ = keys.send(KeyCode::Esc.into());
         }
@@ -167,8 +182,10 @@ impl Line {
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
         while self.wait_for_answer(Duration::ZERO) {}
         let (began, asks) = (Instant::now(), self.last_answer.is_some());
-        let update = [BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat();
-        for piece in update.chunks(PIECE_BYTES).take_while(|_| !IS_RESTORED.load(Ordering::Relaxed)) {
+        let update =
+            [BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat();
+        for piece in update.chunks(PIECE_BYTES).take_while(|_| !IS_RESTORED.load(Ordering::Relaxed))
+        {
             self.output.write_all(piece)?;
         }
         if asks {
@@ -186,7 +203,9 @@ impl Line {
     }
 
     fn wait_for_writes_older_than(&mut self, age: Duration) {
-        while self.last_answer.is_some() && self.open.front().is_some_and(|(began, _)| began.elapsed() >= age) {
+        while self.last_answer.is_some()
+            && self.open.front().is_some_and(|(began, _)| began.elapsed() >= age)
+        {
             if !self.wait_for_answer(ANSWER_TIMEOUT) {
                 (self.last_answer, self.slow_writes) = (None, SLOW_WRITES);
             }
@@ -207,7 +226,10 @@ impl Line {
         if bytes < SAMPLE_BYTES_MIN / 2 {
             return;
         }
-        self.recent = (self.recent.0 * SAMPLE_DECAY + bytes as f64, self.recent.1 * SAMPLE_DECAY + took.as_secs_f64());
+        self.recent = (
+            self.recent.0 * SAMPLE_DECAY + bytes as f64,
+            self.recent.1 * SAMPLE_DECAY + took.as_secs_f64(),
+        );
         self.was_fast |= self.is_fast();
         if took > VERY_SLOW_WRITE {
             self.slow_writes = SLOW_WRITES;
@@ -225,7 +247,11 @@ impl Line {
     #[allow(clippy::cast_possible_truncation, reason = "below the rate of a fast line")]
     pub(crate) fn budget_bytes(&self) -> usize {
         let rate = self.recent.0 / self.recent.1;
-        if self.is_fast() { usize::MAX } else { ((rate * WRITE_TIME.as_secs_f64()) as usize).max(SAMPLE_BYTES_MIN) }
+        if self.is_fast() {
+            usize::MAX
+        } else {
+            ((rate * WRITE_TIME.as_secs_f64()) as usize).max(SAMPLE_BYTES_MIN)
+        }
     }
 
     pub(crate) fn is_too_slow_for_images(&self) -> bool {

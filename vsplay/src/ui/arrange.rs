@@ -45,10 +45,14 @@ pub(crate) fn is_tiny(screen: Rect) -> bool {
 
 pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     if is_tiny(screen) {
-        return Areas { header: Rect { height: screen.height.min(1), ..screen }, ..Areas::default() };
+        return Areas {
+            header: Rect { height: screen.height.min(1), ..screen },
+            ..Areas::default()
+        };
     }
     let [header, body, footer] =
-        Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)]).areas(screen);
+        Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)])
+            .areas(screen);
     let areas = Areas { header, footer, ..Areas::default() };
     match view.zoom {
         Some(pane) => single_pane(areas, body, pane),
@@ -74,9 +78,12 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX) + FRAME_ROWS;
     let node_rows = if full { node_rows } else { node_rows.min(body.height / 4) };
     let bottom_rows = if full { BOTTOM_ROWS_FULL } else { BOTTOM_ROWS };
-    let [top, middle, bottom] =
-        Layout::vertical([Constraint::Fill(1), Constraint::Length(node_rows), Constraint::Length(bottom_rows)])
-            .areas(body);
+    let [top, middle, bottom] = Layout::vertical([
+        Constraint::Fill(1),
+        Constraint::Length(node_rows),
+        Constraint::Length(bottom_rows),
+    ])
+    .areas(body);
     let [left, right] = Layout::horizontal([
         Constraint::Fill(1),
         Constraint::Length((top.width.saturating_mul(46) / 100).min(SIDE_COLUMNS_MAX)),
@@ -85,12 +92,14 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     areas.video = Some(left);
     areas.nodes = Some(middle);
     if full {
-        let [buffer, throughput] = Layout::vertical([Constraint::Length(9), Constraint::Fill(1)]).areas(right);
+        let [buffer, throughput] =
+            Layout::vertical([Constraint::Length(9), Constraint::Fill(1)]).areas(right);
         let [downloads, consensus] =
             Layout::horizontal([Constraint::Percentage(50), Constraint::Fill(1)]).areas(bottom);
         areas.buffer = Some(buffer);
         let [upper, log] =
-            Layout::vertical([Constraint::Length(THROUGHPUT_ROWS_MAX), Constraint::Fill(1)]).areas(throughput);
+            Layout::vertical([Constraint::Length(THROUGHPUT_ROWS_MAX), Constraint::Fill(1)])
+                .areas(throughput);
         areas.log = Some(log).filter(|log| log.height >= LOG_ROWS_MIN);
         areas.throughput = Some(if areas.log.is_some() { upper } else { throughput });
         areas.downloads = Some(downloads);
@@ -116,16 +125,30 @@ mod tests {
     /// Panes lie inside the screen, for any terminal size.
     #[test]
     fn panes_never_overlap() {
-        for (width, height) in [(60, 15), (80, 24), (100, 30), (100, 20), (79, 60), (300, 90), (40, 10), (1, 1), (0, 0)]
-        {
+        for (width, height) in [
+            (60, 15),
+            (80, 24),
+            (100, 30),
+            (100, 20),
+            (79, 60),
+            (300, 90),
+            (40, 10),
+            (1, 1),
+            (0, 0),
+        ] {
             for zoom in [None, Some(Pane::Video), Some(Pane::Log)] {
                 let screen = Rect::new(0, 0, width, height);
                 let a = layout_panes(screen, View { zoom, help: false }, 9);
-                let panes = [a.video, a.buffer, a.throughput, a.nodes, a.downloads, a.consensus, a.log];
-                let rects: Vec<_> = panes.into_iter().flatten().chain([a.header, a.footer]).collect();
+                let panes =
+                    [a.video, a.buffer, a.throughput, a.nodes, a.downloads, a.consensus, a.log];
+                let rects: Vec<_> =
+                    panes.into_iter().flatten().chain([a.header, a.footer]).collect();
                 for (at, rect) in rects.iter().enumerate() {
                     assert_eq!(rect.intersection(screen), *rect);
-                    assert!(rects[..at].iter().all(|other| !other.intersects(*rect)), "{width}x{height} {zoom:?}");
+                    assert!(
+                        rects[..at].iter().all(|other| !other.intersects(*rect)),
+                        "{width}x{height} {zoom:?}"
+                    );
                 }
             }
         }

@@ -90,13 +90,18 @@ pub(crate) struct Dashboard {
 }
 
 impl Dashboard {
-    pub(crate) fn open(options: Arc<Options>, connection: &ClientConfig, engine: &Engine) -> Result<Self, Failure> {
+    pub(crate) fn open(
+        options: Arc<Options>,
+        connection: &ClientConfig,
+        engine: &Engine,
+    ) -> Result<Self, Failure> {
         let failed = |error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error);
         let has_color = connection.color.value.applies_to(&std::io::stdout());
         // crossterm reads NO_COLOR by itself, and `--color always` overrules that
         crossterm::style::force_color_output(has_color);
-        let [resized, hung_up, aborted] = [SignalKind::window_change(), SignalKind::hangup(), SignalKind::quit()]
-            .map(|kind| signal(kind).map_err(failed));
+        let [resized, hung_up, aborted] =
+            [SignalKind::window_change(), SignalKind::hangup(), SignalKind::quit()]
+                .map(|kind| signal(kind).map_err(failed));
         let (terminal, line) = Terminal::open().map_err(failed)?;
         Ok(Self {
             abilities: abilities(&terminal, has_color),
@@ -108,7 +113,9 @@ impl Dashboard {
             mode: options.mode,
             options,
             context: sanitize(
-                &connection.context_name().map_or_else(|| engine.cluster.addr(), |name| format!("ctx {name}")),
+                &connection
+                    .context_name()
+                    .map_or_else(|| engine.cluster.addr(), |name| format!("ctx {name}")),
             ),
             has_ffmpeg: find_ffmpeg().is_some(),
             view: View::default(),
@@ -173,55 +180,71 @@ impl Dashboard {
         let control = |control| Some(Reaction::Control(control));
         let speed = |step: Option<f64>| control(Control::Speed { speed: step? });
         match command {
-            Command::TogglePause => return control(if player.is_paused() { Control::Resume } else { Control::Pause }),
+            Command::TogglePause => {
+                return control(if player.is_paused() { Control::Resume } else { Control::Pause });
+            }
             Command::SeekBy(seconds) => {
                 return control(Control::Seek {
                     position_ms: ms(player.position()).saturating_add_signed(seconds * 1000),
                 });
             }
             Command::SeekPercent(percent) => {
-                return control(Control::Seek { position_ms: ms(player.end()) * u64::from(percent) / 100 });
+                return control(Control::Seek {
+                    position_ms: ms(player.end()) * u64::from(percent) / 100,
+                });
             }
-            Command::Faster => return speed(SPEED_STEPS.into_iter().find(|step| *step > player.speed())),
-            Command::Slower => return speed(SPEED_STEPS.into_iter().rfind(|step| *step < player.speed())),
+            Command::Faster => {
+                return speed(SPEED_STEPS.into_iter().find(|step| *step > player.speed()));
+            }
+            Command::Slower => {
+                return speed(SPEED_STEPS.into_iter().rfind(|step| *step < player.speed()));
+            }
             Command::NextTrack(kind) => return control(next_track(engine, kind)?),
             Command::ToggleNode => {
                 let mut nodes = player.node_views(engine.now());
                 nodes.sort_by_key(|node| node.id);
-                let (node, is_excluded) =
-                    nodes.get(self.marked_node).map(|node| (node.id.to_string(), node.excluded_by_user))?;
-                return control(if is_excluded { Control::Include { node } } else { Control::Exclude { node } });
+                let (node, is_excluded) = nodes
+                    .get(self.marked_node)
+                    .map(|node| (node.id.to_string(), node.excluded_by_user))?;
+                return control(if is_excluded {
+                    Control::Include { node }
+                } else {
+                    Control::Exclude { node }
+                });
             }
             Command::NextVideo => return control(Control::Next),
             Command::Quit => return control(Control::Quit),
             Command::Interrupt => return Some(Reaction::Exit(Exit::Interrupted)),
             Command::MarkNode(by) => {
-                self.marked_node =
-                    self.marked_node.saturating_add_signed(by).min(engine.node_infos().len().saturating_sub(1))
+                self.marked_node = self
+                    .marked_node
+                    .saturating_add_signed(by)
+                    .min(engine.node_infos().len().saturating_sub(1))
             }
             Command::NextMode => {
-                let lower = [VideoMode::Octant, VideoMode::Quadrant, VideoMode::Half, VideoMode::Ascii]
-                    .into_iter()
-                    .find(|mode| *mode > self.mode());
+                let lower =
+                    [VideoMode::Octant, VideoMode::Quadrant, VideoMode::Half, VideoMode::Ascii]
+                        .into_iter()
+                        .find(|mode| *mode > self.mode());
                 let asked = Some(self.options.mode).filter(|mode| *mode != VideoMode::Auto);
-                self.mode = lower
-                    .unwrap_or(asked.unwrap_or(self.abilities.best).min(self.abilities.best).min(VideoMode::Octant));
+                self.mode = lower.unwrap_or(
+                    asked
+                        .unwrap_or(self.abilities.best)
+                        .min(self.abilities.best)
+                        .min(VideoMode::Octant),
+                );
                 engine.notify(&format!("picture: {}", mode_name(self.mode)));
             }
             Command::SetView(view) => self.view = view,
             Command::WriteReport => {
-                let path = self
-                    .options
-                    .report
-                    .clone()
-                    .unwrap_or_else(|| format!("vsplay-{}.json", engine.manifest.id.short()).into());
+                let path = self.options.report.clone().unwrap_or_else(|| {
+                    format!("vsplay-{}.json", engine.manifest.id.short()).into()
+                });
                 let written = write_report(&path, &engine.report());
-                engine.notify(
-                    &written.map_or_else(
-                        |failure| failure.to_string(),
-                        |()| format!("report written to {}", path.display()),
-                    ),
-                );
+                engine.notify(&written.map_or_else(
+                    |failure| failure.to_string(),
+                    |()| format!("report written to {}", path.display()),
+                ));
             }
         }
         None
@@ -229,7 +252,9 @@ impl Dashboard {
 
     fn mode(&self) -> VideoMode {
         match self.mode {
-            VideoMode::Auto if self.painter.is_too_slow_for_images() => self.abilities.best_of_characters,
+            VideoMode::Auto if self.painter.is_too_slow_for_images() => {
+                self.abilities.best_of_characters
+            }
             VideoMode::Auto => self.abilities.best,
             mode => mode,
         }
@@ -250,13 +275,18 @@ impl Dashboard {
             .video
             .filter(|_| self.why_no_picture(engine).is_none());
         let has_subtitles = engine.player.selected_of(TrackKind::Subtitle).is_some();
-        let room = pane.map(|pane| split_video(pane, has_subtitles).0).filter(|room| !room.is_empty());
+        let room =
+            pane.map(|pane| split_video(pane, has_subtitles).0).filter(|room| !room.is_empty());
         // renditions have the shape of the first track, but for rounding
-        let shape =
-            engine.player.selected_of(TrackKind::Video).filter(|_| !engine.player.adapts_quality()).unwrap_or(0);
+        let shape = engine
+            .player
+            .selected_of(TrackKind::Video)
+            .filter(|_| !engine.player.adapts_quality())
+            .unwrap_or(0);
         let picture = Picture::from_init(&engine.tracks[shape].init).unwrap_or_default();
-        self.picture =
-            room.map(|room| PictureArea::fit(self.mode(), picture, room, cell_pixels().unwrap_or(CELL_PIXELS)));
+        self.picture = room.map(|room| {
+            PictureArea::fit(self.mode(), picture, room, cell_pixels().unwrap_or(CELL_PIXELS))
+        });
         if self.picture.is_some() {
             engine.dispatch(Event::ScreenLines(self.screen_lines()));
         }
@@ -265,7 +295,9 @@ impl Dashboard {
     fn why_no_picture(&self, engine: &Engine) -> Option<String> {
         let why = match self.options.player.program() {
             Some(program) => return Some(format!("playing in {program}")),
-            None if self.options.player == PlayerKind::None => "no picture and no sound (--player none)",
+            None if self.options.player == PlayerKind::None => {
+                "no picture and no sound (--player none)"
+            }
             None if !self.options.tracks.video => "video is off (--video off)",
             None if engine.player.selected_of(TrackKind::Video).is_none() => "audio only",
             None if !self.has_ffmpeg => "ffmpeg is not installed (apt install ffmpeg)",
@@ -276,7 +308,10 @@ impl Dashboard {
 
     /// Shows a new frame at once, and the rest when it is due.
     pub(crate) fn show(&mut self, engine: &mut Engine, monitor: &Monitor, frame: Option<Frame>) {
-        let presenter = engine.presenter.as_ref().filter(|_| engine.player.selected_of(TrackKind::Subtitle).is_some());
+        let presenter = engine
+            .presenter
+            .as_ref()
+            .filter(|_| engine.player.selected_of(TrackKind::Subtitle).is_some());
         let subtitles = presenter.map(|presenter| presenter.subtitles.at(engine.player.position()));
         let is_first_frame = frame.is_some() && !std::mem::replace(&mut self.has_frame, true);
         let is_due = is_first_frame
@@ -302,8 +337,11 @@ impl Dashboard {
 
     fn scene(&self, engine: &Engine, monitor: &Monitor) -> Scene {
         let (consensus, nodes) = monitor.cluster(engine);
-        let waiting = if engine.player.state() == PlaybackState::Starting { "buffering …" } else { "" };
-        let text = || VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()));
+        let waiting =
+            if engine.player.state() == PlaybackState::Starting { "buffering …" } else { "" };
+        let text = || {
+            VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()))
+        };
         Scene {
             screen: self.screen,
             title: sanitize(&engine.manifest.video.title),
@@ -330,7 +368,11 @@ impl Dashboard {
 }
 
 fn abilities(terminal: &Terminal, has_color: bool) -> Abilities {
-    detect(|name| std::env::var(name).ok(), has_color, terminal.has_sixel() && cell_pixels().is_some())
+    detect(
+        |name| std::env::var(name).ok(),
+        has_color,
+        terminal.has_sixel() && cell_pixels().is_some(),
+    )
 }
 
 fn screen() -> Rect {
@@ -364,12 +406,22 @@ fn next_track(engine: &mut Engine, kind: TrackKind) -> Option<Control> {
 /// What is shown, for the header, as in `720p auto`.
 fn quality(engine: &Engine) -> String {
     let player = &engine.player;
-    let shown = engine.presenter.as_ref().and_then(|presenter| presenter.video.current()).map(|decoder| decoder.index);
-    let track = player.track(shown.or(player.selected_of(TrackKind::Video)).or(player.selected().next()).unwrap_or(0));
+    let shown = engine
+        .presenter
+        .as_ref()
+        .and_then(|presenter| presenter.video.current())
+        .map(|decoder| decoder.index);
+    let track = player.track(
+        shown.or(player.selected_of(TrackKind::Video)).or(player.selected().next()).unwrap_or(0),
+    );
     let how = if player.adapts_quality() { "auto".to_owned() } else { sanitize(&track.name) };
     match track.kind {
-        TrackKind::Video if track.height > track.width => format!("{}x{} {how}", track.width, track.height),
-        TrackKind::Video if track.height > 0 && !how.ends_with('p') => format!("{}p {how}", track.height),
+        TrackKind::Video if track.height > track.width => {
+            format!("{}x{} {how}", track.width, track.height)
+        }
+        TrackKind::Video if track.height > 0 && !how.ends_with('p') => {
+            format!("{}p {how}", track.height)
+        }
         TrackKind::Video => how,
         kind => format!("{} {}", kind.as_str(), sanitize(&track.name)),
     }

@@ -59,7 +59,9 @@ fn state(scene: &Scene, theme: Theme) -> Span<'static> {
     let state = scene.snapshot.state;
     let text = state.as_str().to_uppercase();
     match state {
-        PlaybackState::Playing => Span::styled(format!("{text} {:.2}x", scene.snapshot.speed), theme.good()),
+        PlaybackState::Playing => {
+            Span::styled(format!("{text} {:.2}x", scene.snapshot.speed), theme.good())
+        }
         PlaybackState::Paused | PlaybackState::Starting => Span::styled(text, theme.warn()),
         PlaybackState::Rebuffering => Span::styled(text, theme.bad()),
         PlaybackState::Ended => Span::styled(text, theme.dim()),
@@ -82,11 +84,13 @@ fn header(scene: &Scene, theme: Theme, columns: u16) -> Line<'static> {
         )),
     ]);
     const BRAND: &str = " vsplay  ";
-    let whole = BRAND.len() + rest.width() + scene.title.width().min(TITLE_COLUMNS) + context.width();
+    let whole =
+        BRAND.len() + rest.width() + scene.title.width().min(TITLE_COLUMNS) + context.width();
     if whole <= columns.into() {
         rest.push_span(Span::styled(context, theme.dim()));
     }
-    let room = usize::from(columns).saturating_sub(BRAND.len() + rest.width()).max(TITLE_COLUMNS_MIN);
+    let room =
+        usize::from(columns).saturating_sub(BRAND.len() + rest.width()).max(TITLE_COLUMNS_MIN);
     let title = Span::styled(truncate(&scene.title, room), theme.strong());
     let mut line = Line::from(vec![Span::styled(BRAND, theme.accent()), title]);
     line.extend(rest.spans);

@@ -49,7 +49,8 @@ const LONG_SECONDS: i64 = 60;
 
 /// The command of a key in this view.
 pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
-    let step = if key.modifiers.contains(KeyModifiers::SHIFT) { LONG_SECONDS } else { SHORT_SECONDS };
+    let step =
+        if key.modifiers.contains(KeyModifiers::SHIFT) { LONG_SECONDS } else { SHORT_SECONDS };
     let shows_nodes = view.zoom == Some(Pane::Nodes);
     let control = key.modifiers.contains(KeyModifiers::CONTROL);
     Some(match key.code {
@@ -58,7 +59,9 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char(' ') => Command::TogglePause,
         KeyCode::Left => Command::SeekBy(-step),
         KeyCode::Right => Command::SeekBy(step),
-        KeyCode::Char(digit @ '1'..='6') if view.zoom.is_some() => zoom_to(Pane::ALL[usize::from(digit as u8 - b'1')]),
+        KeyCode::Char(digit @ '1'..='6') if view.zoom.is_some() => {
+            zoom_to(Pane::ALL[usize::from(digit as u8 - b'1')])
+        }
         KeyCode::Char(digit @ '0'..='9') => Command::SeekPercent((digit as u8 - b'0') * 10),
         KeyCode::Tab => Command::SetView(View { zoom: next_pane(view.zoom), help: false }),
         KeyCode::BackTab => Command::SetView(View { zoom: previous_pane(view.zoom), help: false }),
@@ -120,12 +123,18 @@ mod tests {
         let plain = |code| press(code, none, View::default());
         assert_eq!(plain(KeyCode::Char(' ')), Some(Command::TogglePause));
         assert_eq!(plain(KeyCode::Left), Some(Command::SeekBy(-10)));
-        assert_eq!(press(KeyCode::Right, KeyModifiers::SHIFT, View::default()), Some(Command::SeekBy(60)));
+        assert_eq!(
+            press(KeyCode::Right, KeyModifiers::SHIFT, View::default()),
+            Some(Command::SeekBy(60))
+        );
         assert_eq!(plain(KeyCode::Char('0')), Some(Command::SeekPercent(0)));
         assert_eq!(plain(KeyCode::Char('5')), Some(Command::SeekPercent(50)));
         assert_eq!(plain(KeyCode::Char('q')), Some(Command::Quit));
         assert_eq!(plain(KeyCode::Esc), Some(Command::Quit));
-        assert_eq!(press(KeyCode::Char('c'), KeyModifiers::CONTROL, View::default()), Some(Command::Interrupt));
+        assert_eq!(
+            press(KeyCode::Char('c'), KeyModifiers::CONTROL, View::default()),
+            Some(Command::Interrupt)
+        );
         assert_eq!(plain(KeyCode::Char('z')), None);
     }
 
@@ -133,14 +142,20 @@ mod tests {
     fn tab_cycles_panes_and_escape_closes_one_level() {
         let mut view = View::default();
         for _ in 0..=Pane::ALL.len() {
-            let Some(Command::SetView(next)) = press(KeyCode::Tab, KeyModifiers::NONE, view) else { panic!() };
+            let Some(Command::SetView(next)) = press(KeyCode::Tab, KeyModifiers::NONE, view) else {
+                panic!()
+            };
             view = next;
         }
         assert_eq!(view, View::default());
         let zoomed = View { zoom: Some(Pane::Log), help: true };
         let closed = Some(Command::SetView(View { zoom: Some(Pane::Log), help: false }));
         assert_eq!(press(KeyCode::Esc, KeyModifiers::NONE, zoomed), closed);
-        let digit = press(KeyCode::Char('3'), KeyModifiers::NONE, View { zoom: Some(Pane::Log), help: false });
+        let digit = press(
+            KeyCode::Char('3'),
+            KeyModifiers::NONE,
+            View { zoom: Some(Pane::Log), help: false },
+        );
         assert_eq!(digit, Some(zoom_to(Pane::Nodes)));
     }
 }

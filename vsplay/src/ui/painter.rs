@@ -47,7 +47,9 @@ impl Painter {
         let own = shared.clone();
         Ok(Self {
             shared,
-            thread: thread::Builder::new().name("painter".to_owned()).spawn(move || paint(line, &own.0, &own.1))?,
+            thread: thread::Builder::new()
+                .name("painter".to_owned())
+                .spawn(move || paint(line, &own.0, &own.1))?,
         })
     }
 
@@ -83,11 +85,16 @@ impl Drop for Painter {
 fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Result<()> {
     let (mut screen, mut out) = (Screen::default(), Vec::new());
     loop {
-        let is_idle =
-            |mail: &mut Mailbox| mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && !screen.is_behind;
+        let is_idle = |mail: &mut Mailbox| {
+            mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && !screen.is_behind
+        };
         let mail = {
-            let mut mailbox = changed.wait_while(lock(mailbox), is_idle).unwrap_or_else(PoisonError::into_inner);
-            let empty = Mailbox { is_too_slow_for_images: mailbox.is_too_slow_for_images, ..Mailbox::default() };
+            let mut mailbox =
+                changed.wait_while(lock(mailbox), is_idle).unwrap_or_else(PoisonError::into_inner);
+            let empty = Mailbox {
+                is_too_slow_for_images: mailbox.is_too_slow_for_images,
+                ..Mailbox::default()
+            };
             std::mem::replace(&mut *mailbox, empty)
         };
         out.clear();
@@ -103,8 +110,8 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
         }
         let waits_for_characters = mail.is_too_slow_for_images && screen.may_step_down;
         if screen.is_behind && !mail.is_urgent {
-            screen.is_behind =
-                !waits_for_characters && !screen.draw_picture(line.budget_bytes().saturating_sub(out.len()), &mut out);
+            screen.is_behind = !waits_for_characters
+                && !screen.draw_picture(line.budget_bytes().saturating_sub(out.len()), &mut out);
         }
         if !out.is_empty() {
             line.write(&out)?;
@@ -135,7 +142,9 @@ impl Screen {
         }
         if self.area != area {
             (self.area, self.is_behind) = (area, true);
-            self.canvas = area.and_then(|area| Some(Canvas::new(glyphs(area.mode)?, scene.palette, origin(area))));
+            self.canvas = area.and_then(|area| {
+                Some(Canvas::new(glyphs(area.mode)?, scene.palette, origin(area)))
+            });
         }
         self.may_step_down = scene.may_step_down;
         let mut text = Buffer::empty(scene.screen);
@@ -150,8 +159,11 @@ impl Screen {
 
     /// False if some of it is left to draw.
     fn draw_picture(&mut self, bytes_max: usize, out: &mut Vec<u8>) -> bool {
-        let fits = |(area, frame): &(PictureArea, &Frame)| area.pixels == (frame.width, frame.height());
-        let Some((area, frame)) = self.area.zip(self.frame.as_ref()).filter(fits) else { return true };
+        let fits =
+            |(area, frame): &(PictureArea, &Frame)| area.pixels == (frame.width, frame.height());
+        let Some((area, frame)) = self.area.zip(self.frame.as_ref()).filter(fits) else {
+            return true;
+        };
         if let Some(canvas) = &mut self.canvas {
             return canvas.draw(frame, bytes_max, out);
         }

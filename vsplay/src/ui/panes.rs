@@ -71,7 +71,11 @@ fn health(snapshot: &PlaybackSnapshot, part: f64, theme: Theme) -> Line<'static>
         () if snapshot.ahead < snapshot.low_water => "LOW",
         () => "HEALTHY",
     };
-    let text = if is_complete(snapshot) { word.to_owned() } else { format!("{word} {:.0}%", part.min(1.0) * 100.0) };
+    let text = if is_complete(snapshot) {
+        word.to_owned()
+    } else {
+        format!("{word} {:.0}%", part.min(1.0) * 100.0)
+    };
     Line::styled(text, buffer_style(snapshot, theme))
 }
 
@@ -90,7 +94,9 @@ fn chunk_map<'a>(scene: &Scene, width: usize, theme: Theme) -> Vec<Line<'a>> {
     let now = cells.iter().position(|cell| *cell != MapCell::Played);
     let style = |(at, cell): (usize, &MapCell)| match cell {
         MapCell::Played => Span::styled("■", theme.dim()),
-        _ if Some(at) == now && matches!(cell, MapCell::Buffered(_)) => Span::styled("▶", theme.strong()),
+        _ if Some(at) == now && matches!(cell, MapCell::Buffered(_)) => {
+            Span::styled("▶", theme.strong())
+        }
         MapCell::Buffered(node) => {
             let at = node_position(scene, *node);
             Span::styled(digit(at), theme.node(at))
@@ -138,7 +144,11 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
     let Some(state) = &consensus.state else {
         let text = " waiting for the cluster status; playback does not need it";
         let block = theme.frame("Consensus", "");
-        Paragraph::new(text).style(theme.dim()).wrap(Wrap { trim: false }).block(block).render(area, cells);
+        Paragraph::new(text)
+            .style(theme.dim())
+            .wrap(Wrap { trim: false })
+            .block(block)
+            .render(area, cells);
         return;
     };
     let summary = match consensus.age.filter(|_| !consensus.is_fresh()) {
@@ -147,7 +157,10 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             format!("no leader, term {} quorum {}/{}", state.term, state.quorum, state.voters),
             theme.bad(),
         ),
-        None => Line::styled(format!("term {} quorum {}/{}", state.term, state.quorum, state.voters), theme.dim()),
+        None => Line::styled(
+            format!("term {} quorum {}/{}", state.term, state.quorum, state.voters),
+            theme.dim(),
+        ),
     };
     let mut rows: Vec<_> = state.members.iter().map(|member| member_row(member, theme)).collect();
     if let Some(ago_ms) = state.last_election_ms {
@@ -156,7 +169,10 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             0 | 1 => String::new(),
             elections => format!(", {elections} elections seen"),
         };
-        rows.push(Line::styled(format!(" elected {} ago{seen}", human_duration(since)), theme.dim()));
+        rows.push(Line::styled(
+            format!(" elected {} ago{seen}", human_duration(since)),
+            theme.dim(),
+        ));
     }
     Paragraph::new(rows).block(theme.frame("Consensus", summary)).render(area, cells);
 }
@@ -177,7 +193,10 @@ fn member_row<'a>(member: &Member, theme: Theme) -> Line<'a> {
         line.push_span(format!("commit {:<7} lag {}", member.commit, member.lag));
     } else {
         let heartbeat = heartbeat(member.heartbeat_ms);
-        line.push_span(format!("match  {:<7} lag {:<3} hb {heartbeat}", member.r#match, member.lag));
+        line.push_span(format!(
+            "match  {:<7} lag {:<3} hb {heartbeat}",
+            member.r#match, member.lag
+        ));
     }
     line
 }
@@ -195,7 +214,11 @@ pub(crate) fn draw_downloads(cells: &mut Buffer, area: Rect, scene: &Scene, them
     let summary = download_counts(snapshot);
     let block = theme.frame("Downloads", Line::styled(summary, theme.dim()));
     let inner = block.inner(area);
-    let rows = snapshot.downloads.iter().take(inner.height.into()).map(|fetch| download_row(fetch, inner.width, theme));
+    let rows = snapshot
+        .downloads
+        .iter()
+        .take(inner.height.into())
+        .map(|fetch| download_row(fetch, inner.width, theme));
     Paragraph::new(rows.collect::<Vec<_>>()).block(block).render(area, cells);
 }
 
@@ -211,10 +234,13 @@ const BAR_COLUMNS_MAX: usize = 24;
 fn download_row<'a>(fetch: &Download, width: u16, theme: Theme) -> Line<'a> {
     #[allow(clippy::cast_precision_loss, reason = "a chunk is small")]
     let part = fetch.received_bytes as f64 / fetch.total_bytes.max(1) as f64;
-    let name = format!(" seg {:<3} {:<6} c{:<2} ", fetch.segment, truncate(&fetch.track, 6), fetch.chunk);
+    let name =
+        format!(" seg {:<3} {:<6} c{:<2} ", fetch.segment, truncate(&fetch.track, 6), fetch.chunk);
     let tail = format!(" {:>3.0}% {:>4} ms ", part * 100.0, fetch.elapsed.as_millis());
     let node = format!("{:<3} ", fetch.node.to_string());
-    let room = usize::from(width).saturating_sub(name.chars().count() + tail.len() + node.len()).min(BAR_COLUMNS_MAX);
+    let room = usize::from(width)
+        .saturating_sub(name.chars().count() + tail.len() + node.len())
+        .min(BAR_COLUMNS_MAX);
     Line::from(vec![
         Span::raw(name),
         Span::styled(node, theme.strong()),
@@ -241,7 +267,10 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
     let rows = usize::from(block.inner(area).height);
     let skipped = scene.log.len().saturating_sub(rows);
     let line = |(at, text): &(Duration, String)| {
-        Line::from(vec![Span::styled(format!(" {}  ", format_hms(*at)), theme.dim()), Span::raw(text.clone())])
+        Line::from(vec![
+            Span::styled(format!(" {}  ", format_hms(*at)), theme.dim()),
+            Span::raw(text.clone()),
+        ])
     };
     let lines: Vec<_> = scene.log.iter().skip(skipped).map(line).collect();
     Paragraph::new(lines).block(block).render(area, cells);
@@ -249,7 +278,13 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
 
 const NODES_TITLE: &str = "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)";
 
-pub(crate) fn draw_nodes(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme, with_downloads: bool) {
+pub(crate) fn draw_nodes(
+    cells: &mut Buffer,
+    area: Rect,
+    scene: &Scene,
+    theme: Theme,
+    with_downloads: bool,
+) {
     let is_alone = scene.view.zoom == Some(Pane::Nodes);
     let summary = if with_downloads {
         download_counts(&scene.snapshot)
@@ -258,15 +293,19 @@ pub(crate) fn draw_nodes(cells: &mut Buffer, area: Rect, scene: &Scene, theme: T
     } else {
         format!("ping {} s", scene.ping_interval.as_secs_f64())
     };
-    let name =
-        if usize::from(area.width) > NODES_TITLE.chars().count() + summary.len() + 8 { NODES_TITLE } else { "Nodes" };
+    let name = if usize::from(area.width) > NODES_TITLE.chars().count() + summary.len() + 8 {
+        NODES_TITLE
+    } else {
+        "Nodes"
+    };
     let block = theme.frame(name, Line::styled(summary, theme.dim()));
     let mut nodes: Vec<_> = scene.snapshot.nodes.iter().collect();
     let marked = is_alone.then_some(scene.marked_node);
     if is_alone {
         nodes.sort_by_key(|node| node.id);
     }
-    let hidden = marked.map_or(0, |marked| (marked + 1).saturating_sub(block.inner(area).height.into()));
+    let hidden =
+        marked.map_or(0, |marked| (marked + 1).saturating_sub(block.inner(area).height.into()));
     let rows = nodes.into_iter().enumerate().skip(hidden).map(|(at, node)| {
         let mut row = node_row(scene, node, theme, with_downloads);
         row.spans.insert(0, Span::raw(if marked == Some(at) { "▶" } else { " " }));
@@ -310,10 +349,15 @@ fn node_load<'a>(scene: &Scene, node: &NodeView, theme: Theme) -> Span<'a> {
 
 /// Progress of the node's downloads, when these have no pane.
 fn download_progress(scene: &Scene, node: &NodeView) -> String {
-    let in_flight = scene.snapshot.downloads.iter().filter(|fetch| fetch.node == node.id && !fetch.done);
+    let in_flight =
+        scene.snapshot.downloads.iter().filter(|fetch| fetch.node == node.id && !fetch.done);
     let percent = |fetch: &Download| fetch.received_bytes * 100 / fetch.total_bytes.max(1);
     let texts: Vec<_> = in_flight.map(|fetch| format!("{}%", percent(fetch))).collect();
-    if texts.is_empty() { format!("{:>5} chunks", node.chunks) } else { format!("↓ {}", texts.join(" ")) }
+    if texts.is_empty() {
+        format!("{:>5} chunks", node.chunks)
+    } else {
+        format!("↓ {}", texts.join(" "))
+    }
 }
 
 pub(crate) fn draw_throughput(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
@@ -333,7 +377,9 @@ pub(crate) fn draw_video(cells: &mut Buffer, area: Rect, scene: &Scene, theme: T
     let how = scene.picture().map(|picture| mode_name(picture.mode)).unwrap_or_default();
     theme.frame("Video", Line::styled(how, theme.dim())).render(area, cells);
     let (room, below) = split_video(area, scene.subtitles.is_some());
-    let centered = |text: String, style| Paragraph::new(Text::styled(text, style)).centered().wrap(Wrap { trim: true });
+    let centered = |text: String, style| {
+        Paragraph::new(Text::styled(text, style)).centered().wrap(Wrap { trim: true })
+    };
     if let VideoContent::Text(text) = &scene.video {
         let [middle] = Layout::vertical([Constraint::Length(3)]).flex(Flex::Center).areas(room);
         centered(text.clone(), theme.dim()).render(middle, cells);

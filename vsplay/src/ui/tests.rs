@@ -20,7 +20,14 @@ use crate::{
     playback::monitor::{Consensus, NodeFacts},
 };
 
-fn node(id: u64, score: f64, latency_ms: f64, bandwidth_mbps: f64, in_flight: u32, chunks: u64) -> NodeView {
+fn node(
+    id: u64,
+    score: f64,
+    latency_ms: f64,
+    bandwidth_mbps: f64,
+    in_flight: u32,
+    chunks: u64,
+) -> NodeView {
     NodeView {
         id: NodeId(id),
         score,
@@ -103,8 +110,11 @@ fn member(id: u64, state: &str, lag: u64, heartbeat_ms: Option<u64>) -> Member {
 
 fn scene() -> Scene {
     let facts = |state: &str| NodeFacts { zone: "eu-1".to_owned(), state: state.to_owned() };
-    let members =
-        vec![member(1, "leader", 0, Some(0)), member(2, "follower", 2, Some(48)), member(3, "follower", 0, Some(51))];
+    let members = vec![
+        member(1, "leader", 0, Some(0)),
+        member(2, "follower", 2, Some(48)),
+        member(3, "follower", 0, Some(51)),
+    ];
     let state = ClusterState {
         leader: Some(1),
         term: 7,
@@ -127,7 +137,8 @@ fn scene() -> Scene {
         context: "ctx prod".to_owned(),
         snapshot: snapshot(),
         video: VideoContent::Text("audio only".to_owned()),
-        nodes: [(NodeId(1), facts("up")), (NodeId(2), facts("up")), (NodeId(3), facts("down"))].into(),
+        nodes: [(NodeId(1), facts("up")), (NodeId(2), facts("up")), (NodeId(3), facts("down"))]
+            .into(),
         ping_interval: Duration::from_secs(3),
         consensus: Consensus { state: Some(state), age: Some(Duration::from_millis(300)) },
         history: (0..40).map(|second| second * 7 % 50).collect(),
@@ -188,9 +199,13 @@ fn down_members() {
 
 #[test]
 fn the_picture_fills_its_pane_and_keeps_its_shape() {
-    let (room, picture) = (Rect::new(1, 2, 64, 40), Picture { width: 1920, height: 1080, hdr: None });
-    for (mode, pixels) in [(VideoMode::Half, (64, 36)), (VideoMode::Octant, (128, 72)), (VideoMode::Sixel, (512, 288))]
-    {
+    let (room, picture) =
+        (Rect::new(1, 2, 64, 40), Picture { width: 1920, height: 1080, hdr: None });
+    for (mode, pixels) in [
+        (VideoMode::Half, (64, 36)),
+        (VideoMode::Octant, (128, 72)),
+        (VideoMode::Sixel, (512, 288)),
+    ] {
         assert_eq!(
             PictureArea::fit(mode, picture, room, (8, 16)),
             PictureArea { mode, cells: Rect::new(1, 13, 64, 18), pixels }
@@ -201,7 +216,9 @@ fn the_picture_fills_its_pane_and_keeps_its_shape() {
 /// Every pane and state on many sizes.
 #[test]
 fn no_size_panics() {
-    for (columns, rows) in [(1, 1), (59, 14), (60, 15), (61, 16), (80, 24), (99, 29), (100, 30), (250, 80)] {
+    for (columns, rows) in
+        [(1, 1), (59, 14), (60, 15), (61, 16), (80, 24), (99, 29), (100, 30), (250, 80)]
+    {
         for zoom in std::iter::once(None).chain(Pane::ALL.map(Some)) {
             for state in [
                 PlaybackState::Starting,

@@ -64,7 +64,10 @@ impl Theme {
             summary.spans.insert(0, " ".into());
             summary.push_span(" ");
         }
-        Block::bordered().border_style(self.dim()).title(name).title(summary.alignment(Alignment::Right))
+        Block::bordered()
+            .border_style(self.dim())
+            .title(name)
+            .title(summary.alignment(Alignment::Right))
     }
 }
 

@@ -81,14 +81,20 @@ impl WebServer {
         let show = |view: View| get(move |State(player)| ask(player, None, view));
         let app = FILES
             .into_iter()
-            .fold(Router::new(), |app, (path, kind, text)| app.route(path, get(([(header::CONTENT_TYPE, kind)], text))))
+            .fold(Router::new(), |app, (path, kind, text)| {
+                app.route(path, get(([(header::CONTENT_TYPE, kind)], text)))
+            })
             .route("/api/status", show(status::status))
             .route("/api/stats", show(|engine, _| json!(engine.report())))
-            .route("/api/history", show(|_, monitor| json!({ "items": monitor.history, "next": null })))
+            .route(
+                "/api/history",
+                show(|_, monitor| json!({ "items": monitor.history, "next": null })),
+            )
             .route("/api/control", post(control))
             .layer(middleware::from_fn(guard))
             .with_state(player.clone());
-        let serving = axum::serve(listener, app).with_graceful_shutdown(async move { player.closed().await });
+        let serving =
+            axum::serve(listener, app).with_graceful_shutdown(async move { player.closed().await });
         Ok(Self { addr, requests, task: tokio::spawn(serving.into_future()) })
     }
 
@@ -105,7 +111,10 @@ impl WebServer {
 async fn control(State(player): State<mpsc::Sender<Request>>, body: Bytes) -> Response {
     match serde_json::from_slice(&body) {
         Ok(control) => ask(player, Some(control), status::status).await,
-        Err(why) => error(StatusCode::BAD_REQUEST, &format!(r#"{why}; send JSON like {{"action":"pause"}}"#)),
+        Err(why) => error(
+            StatusCode::BAD_REQUEST,
+            &format!(r#"{why}; send JSON like {{"action":"pause"}}"#),
+        ),
     }
 }
 
@@ -129,12 +138,18 @@ fn error(status: StatusCode, what: &str) -> Response {
 
 /// Keeps other web sites out: they can send their own `Origin`, or point their own name at this address.
 async fn guard(request: extract::Request, next: Next) -> Response {
-    let [host, origin] =
-        [header::HOST, header::ORIGIN].map(|name| request.headers().get(name).map(HeaderValue::as_bytes));
-    let is_own = |name: &str| name == "localhost" || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
-    let is_own_host = host.and_then(|host| Authority::try_from(host).ok()).is_some_and(|host| is_own(host.host()));
+    let [host, origin] = [header::HOST, header::ORIGIN]
+        .map(|name| request.headers().get(name).map(HeaderValue::as_bytes));
+    let is_own =
+        |name: &str| name == "localhost" || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+    let is_own_host = host
+        .and_then(|host| Authority::try_from(host).ok())
+        .is_some_and(|host| is_own(host.host()));
     if !is_own_host || origin.is_some_and(|origin| origin.strip_prefix(b"http://") != host) {
-        return error(StatusCode::FORBIDDEN, "open the dashboard by its IP address or as localhost");
+        return error(
+            StatusCode::FORBIDDEN,
+            "open the dashboard by its IP address or as localhost",
+        );
     }
     (HEADERS, next.run(request).await).into_response()
 }

@@ -18,7 +18,8 @@ fn buffer_above_mem_goes_to_disk_if_that_is_writable() {
     let hash = Hash::of(&track.bytes()).to_string();
     let fake = FakeCluster::start(vec![track], 1);
     for (folder, is_writable) in [(".", true), ("missing", false)] {
-        let mut command = fake.command(&["--mem", "32MiB", "--speed", "0.25", "--report", "report", VIDEO_ID]);
+        let mut command =
+            fake.command(&["--mem", "32MiB", "--speed", "0.25", "--report", "report", VIDEO_ID]);
         let player = Served::start(command.env("TMPDIR", fake.machine.path(folder)));
         player.act("pause");
         player.wait_for(|status| {
@@ -35,17 +36,21 @@ fn buffer_above_mem_goes_to_disk_if_that_is_writable() {
 
 #[test]
 fn next_video_is_prefetched_and_counted_only_when_played() {
-    let fake = FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 10, 2_000, 10_000)], 1);
+    let fake =
+        FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 10, 2_000, 10_000)], 1);
     let (served, views) = (&fake.nodes[0].served, || fake.views.load(Ordering::Relaxed));
     let player = Served::start(&mut fake.command(&[VIDEO_ID, OTHER_ID, VIDEO_ID, OTHER_ID]));
     wait_until(|| (served.load(Ordering::Relaxed) > 12).then_some(()).ok_or("no prefetch"));
-    let prefetched_ms = number(&player.wait_for(|status| status["video"] == VIDEO_ID), "position_ms");
+    let prefetched_ms =
+        number(&player.wait_for(|status| status["video"] == VIDEO_ID), "position_ms");
     player.wait_for(|status| number(status, "position_ms") > prefetched_ms + 500);
     assert_eq!(views(), 1);
     // From now on no chunk arrives.
     fake.set_fault(0, Fault::Silent);
     player.seek(20_000);
-    player.wait_for(|status| status["video"] == OTHER_ID && (100..2_000).contains(&number(status, "position_ms")));
+    player.wait_for(|status| {
+        status["video"] == OTHER_ID && (100..2_000).contains(&number(status, "position_ms"))
+    });
     fake.set_fault(0, Fault::None);
     player.act("next");
     player.wait_for(|status| status["video"] == VIDEO_ID && views() == 3);

@@ -18,15 +18,20 @@ const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -video_track_
 
 /// Sound if it has no height. Each keyframe begins a segment.
 fn encode(name: &'static str, height: u32, source: &str) -> TrackData {
-    let (kind, codec) =
-        if height > 0 { (TrackKind::Video, H264) } else { (TrackKind::Audio, "-c:a aac -aac_coder fast") };
+    let (kind, codec) = if height > 0 {
+        (TrackKind::Video, H264)
+    } else {
+        (TrackKind::Audio, "-c:a aac -aac_coder fast")
+    };
     let args = format!("-nostdin -v error -f lavfi -i {source} -t 40 {codec} {MUXER} pipe:1");
-    let output = Machine::new().command("ffmpeg").args(args.split(' ')).output().expect("ffmpeg runs");
+    let output =
+        Machine::new().command("ffmpeg").args(args.split(' ')).output().expect("ffmpeg runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let mut segments: Vec<(Vec<u8>, u64)> = Vec::new();
     for piece in Splitter::default().push(&output.stdout).expect("MP4") {
         let Mp4Piece::Fragment(fragment) = piece else { continue };
-        let (mut bytes, _) = segments.pop_if(|_| fragment.start != FragmentStart::Key).unwrap_or_default();
+        let (mut bytes, _) =
+            segments.pop_if(|_| fragment.start != FragmentStart::Key).unwrap_or_default();
         bytes.extend_from_slice(&fragment.bytes);
         segments.push((bytes, fragment.end_us));
     }
@@ -37,7 +42,8 @@ fn encode(name: &'static str, height: u32, source: &str) -> TrackData {
 
 /// Colours and edges, all in motion.
 pub(crate) fn pattern() -> TrackData {
-    static TRACK: LazyLock<TrackData> = LazyLock::new(|| encode("v0", 72, "testsrc2=s=128x72:r=25,scroll=h=0.02"));
+    static TRACK: LazyLock<TrackData> =
+        LazyLock::new(|| encode("v0", 72, "testsrc2=s=128x72:r=25,scroll=h=0.02"));
     TRACK.clone()
 }
 

@@ -40,7 +40,10 @@ fn quitting_restores_the_terminal() {
         let (code, text) = terminal.end();
         assert_eq!(code, Some(0));
         assert_restored(&text);
-        assert!(text.contains("Big \\u{1b}[31mBuck\\u{202e}"), "control characters in titles are escaped");
+        assert!(
+            text.contains("Big \\u{1b}[31mBuck\\u{202e}"),
+            "control characters in titles are escaped"
+        );
     }
 }
 
@@ -139,7 +142,8 @@ fn decoding_error_is_shown_and_playback_continues() {
         return;
     }
     // Short enough to be fed at once: ffmpeg reports the error only at the end of its input.
-    let fake = FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 8, 2_000, 60_000)], 1);
+    let fake =
+        FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 8, 2_000, 60_000)], 1);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     terminal.wait_for("ffmpeg cannot decode");
     terminal.wait_for("00:00:03");
@@ -150,7 +154,8 @@ fn decoding_error_is_shown_and_playback_continues() {
 #[test]
 fn terminal_that_never_answers_is_drawn_on() {
     let fake = FakeCluster::start(video(), 1);
-    let mut terminal = Terminal::run(&fake.command(&[VIDEO_ID]), Line { is_mute: true, ..Line::default() });
+    let mut terminal =
+        Terminal::run(&fake.command(&[VIDEO_ID]), Line { is_mute: true, ..Line::default() });
     terminal.wait_for("00:00:01");
     terminal.press(" ");
     terminal.wait_for("PAUSED");
@@ -200,13 +205,22 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
 #[test]
 fn keys_change_speed_tracks_and_nodes() {
     let noise = |name, kind| TrackData::noise(name, kind, 30, 2_000, 5_000);
-    let more = vec![noise("360p", TrackKind::Video), noise("a1-deu", TrackKind::Audio), clips::subtitles()];
+    let more = vec![
+        noise("360p", TrackKind::Video),
+        noise("a1-deu", TrackKind::Audio),
+        clips::subtitles(),
+    ];
     let fake = FakeCluster::start([video(), more].concat(), 2);
-    let mut terminal = Terminal::open(&fake, &["--status-json", "status", "--audio", "off", "-Q", "v0", VIDEO_ID]);
+    let mut terminal =
+        Terminal::open(&fake, &["--status-json", "status", "--audio", "off", "-Q", "v0", VIDEO_ID]);
     terminal.wait_for("PLAYING");
-    for (keys, text) in
-        [("]]", "1.50x"), ("[[[", "0.75x"), (" 0s", "Tom & Jerry"), ("5", "Later words"), ("a", "video: 360p")]
-    {
+    for (keys, text) in [
+        ("]]", "1.50x"),
+        ("[[[", "0.75x"),
+        (" 0s", "Tom & Jerry"),
+        ("5", "Later words"),
+        ("a", "video: 360p"),
+    ] {
         terminal.press(keys);
         terminal.wait_for(text);
     }
@@ -216,12 +230,17 @@ fn keys_change_speed_tracks_and_nodes() {
     let served = |node: usize| fake.nodes[node].served.load(Ordering::Relaxed);
     let before = [0, 1].map(served);
     terminal.press("0");
-    wait_until(|| (served(0) >= before[0] + 28).then_some(()).ok_or("n1 does not serve the new buffer"));
+    wait_until(|| {
+        (served(0) >= before[0] + 28).then_some(()).ok_or("n1 does not serve the new buffer")
+    });
     assert!(served(1) <= before[1] + 4, "n2 only finishes what was in flight");
     terminal.quit();
     let status = fake.machine.read("status");
     assert!(
-        status.lines().last().is_some_and(|last| last.contains(r#""speed":0.75,"tracks":["360p","a1-deu"]"#)),
+        status
+            .lines()
+            .last()
+            .is_some_and(|last| last.contains(r#""speed":0.75,"tracks":["360p","a1-deu"]"#)),
         "{status}"
     );
 }

@@ -22,7 +22,8 @@ end)"#;
 
 fn cluster_with(program: &str) -> Option<FakeCluster> {
     has_tools(&["ffmpeg", program]).then(|| {
-        let fake = FakeCluster::start([clips::flash_and_beep(), vec![clips::subtitles()]].concat(), 1);
+        let fake =
+            FakeCluster::start([clips::flash_and_beep(), vec![clips::subtitles()]].concat(), 1);
         fake.machine.install(program);
         fake
     })
@@ -30,10 +31,13 @@ fn cluster_with(program: &str) -> Option<FakeCluster> {
 
 #[track_caller]
 fn assert_plays_from(player: &Served, from_ms: u64) {
-    let near = player.wait_for(|status| (from_ms + 100..from_ms + 1_500).contains(&number(status, "position_ms")));
+    let near = player.wait_for(|status| {
+        (from_ms + 100..from_ms + 1_500).contains(&number(status, "position_ms"))
+    });
     let later_ms = number(&near, "position_ms") + 500;
     player.wait_for(|status| {
-        status["state"] == "playing" && (later_ms..later_ms + 1_500).contains(&number(status, "position_ms"))
+        status["state"] == "playing"
+            && (later_ms..later_ms + 1_500).contains(&number(status, "position_ms"))
     });
 }
 
@@ -41,11 +45,14 @@ fn assert_plays_from(player: &Served, from_ms: u64) {
 fn mpv_is_followed_and_steered() {
     let Some(fake) = cluster_with("mpv") else { return };
     std::fs::write(fake.machine.path("witness.lua"), WITNESS).expect("writable");
-    std::fs::write(fake.machine.path("mpv.conf"), fake.machine.read("mpv.conf") + "script=witness.lua\n")
-        .expect("writable");
-    let player = Served::start(
-        &mut fake.command(&["--player", "mpv", "--start", "13", "--subs", "eng", VIDEO_ID, OTHER_ID, VIDEO_ID]),
-    );
+    std::fs::write(
+        fake.machine.path("mpv.conf"),
+        fake.machine.read("mpv.conf") + "script=witness.lua\n",
+    )
+    .expect("writable");
+    let player = Served::start(&mut fake.command(&[
+        "--player", "mpv", "--start", "13", "--subs", "eng", VIDEO_ID, OTHER_ID, VIDEO_ID,
+    ]));
     for (seconds, subtitle) in [(13_u32, "Jerry"), (31, "Later"), (3, "Jerry")] {
         if seconds != 13 {
             player.seek((seconds * 1000).into());
@@ -55,7 +62,11 @@ fn mpv_is_followed_and_steered() {
             let seen = fake.machine.read("witness");
             let is_near = |time: f64| (0.3..4.0).contains(&(time - f64::from(seconds)));
             match seen.split(' ').flat_map(str::parse).collect::<Vec<f64>>()[..] {
-                [picture, sound, _fps] if is_near(picture) && is_near(sound) && seen.contains(subtitle) => Ok(()),
+                [picture, sound, _fps]
+                    if is_near(picture) && is_near(sound) && seen.contains(subtitle) =>
+                {
+                    Ok(())
+                }
                 _ => Err(format!("after {seconds} s mpv has {seen}")),
             }
         });
@@ -69,7 +80,9 @@ fn mpv_is_followed_and_steered() {
     player.act("resume");
     player.wait_for(|status| status["speed"] == 2.0 && status["state"] == "playing");
     player.seek(39_000);
-    player.wait_for(|status| status["video"] == OTHER_ID && number(status, "position_ms") % 1000 > 200);
+    player.wait_for(|status| {
+        status["video"] == OTHER_ID && number(status, "position_ms") % 1000 > 200
+    });
     // A seek past the end is not taken for quitting.
     player.seek(60_000);
     player.wait_for(|status| status["video"] == VIDEO_ID);
@@ -79,21 +92,30 @@ fn mpv_is_followed_and_steered() {
 #[test]
 fn ffplay_is_followed_to_the_end() {
     let Some(fake) = cluster_with("ffplay") else { return };
-    let player = Served::start(&mut fake.command(&["--player", "ffplay", "--start", "37", VIDEO_ID, OTHER_ID]));
+    let player = Served::start(
+        &mut fake.command(&["--player", "ffplay", "--start", "37", VIDEO_ID, OTHER_ID]),
+    );
     assert_plays_from(&player, 37_000);
-    assert!(player.json("POST /api/control", r#"{"action":"pause"}"#, 400).to_string().contains("own window"));
+    assert!(
+        player
+            .json("POST /api/control", r#"{"action":"pause"}"#, 400)
+            .to_string()
+            .contains("own window")
+    );
     player.wait_for(|status| status["video"] == OTHER_ID);
     player.quit();
 }
 
 #[test]
 fn missing_or_failing_program_is_an_error() {
-    let fake = FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 5, 2_000, 1000)], 1);
+    let fake =
+        FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 5, 2_000, 1000)], 1);
     fake.machine.install_script("ffplay", "echo no display >&2");
     for (program, code, text) in [("mpv", 13, "apt install mpv"), ("ffplay", 1, "no display")] {
         let output = fake.play(&["--headless", "--player", program, VIDEO_ID]);
         assert!(
-            output.status.code() == Some(code) && String::from_utf8_lossy(&output.stderr).contains(text),
+            output.status.code() == Some(code)
+                && String::from_utf8_lossy(&output.stderr).contains(text),
             "{output:?}"
         );
     }

@@ -69,10 +69,18 @@ pub(crate) struct TrackData {
 
 impl TrackData {
     /// Random bytes instead of media.
-    pub(crate) fn noise(name: &'static str, kind: TrackKind, segments: u64, segment_ms: u64, bytes: usize) -> Self {
+    pub(crate) fn noise(
+        name: &'static str,
+        kind: TrackKind,
+        segments: u64,
+        segment_ms: u64,
+        bytes: usize,
+    ) -> Self {
         let mut state = u64::try_from(name.len()).expect("short");
         let mut byte = || {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            state = state
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
             state.to_be_bytes()[0]
         };
         let ends_us = (1..=segments).map(|no| no * segment_ms * 1000).collect();
@@ -121,8 +129,11 @@ impl FakeCluster {
 
     fn with_scheme(sources: Vec<TrackData>, nodes: usize, scheme: Scheme) -> Self {
         let machine = Machine::new();
-        let runtime =
-            tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("runtime");
+        let runtime = tokio::runtime::Builder::new_multi_thread()
+            .worker_threads(2)
+            .enable_all()
+            .build()
+            .expect("runtime");
         let (tracks, chunks) = build(&sources, scheme);
         let layout = layout(nodes);
         let metadata_up = Arc::new(AtomicBool::new(true));
@@ -133,7 +144,8 @@ impl FakeCluster {
                 let mut chunks = chunks.clone();
                 if scheme == STRIPED {
                     let groups = tracks.iter().flat_map(|(_, parts)| parts);
-                    let groups: Vec<_> = groups.flat_map(|part| part.groups(AssetId(ASSET), scheme)).collect();
+                    let groups: Vec<_> =
+                        groups.flat_map(|part| part.groups(AssetId(ASSET), scheme)).collect();
                     let placed = groups.iter().flat_map(|group| group.replica_locations(&layout));
                     let here = placed.filter(|(node, _)| usize::try_from(node.0) == Ok(id));
                     let here: HashSet<_> = here.map(|(_, chunk)| chunk.hash.to_string()).collect();
@@ -143,7 +155,12 @@ impl FakeCluster {
             }
             let manifest = manifest(&tracks, &started, &layout, scheme);
             let parts = tracks.into_iter().map(|(track, parts)| (track.name, parts)).collect();
-            let service = Metadata { manifest, parts: Arc::new(parts), up: metadata_up.clone(), views: views.clone() };
+            let service = Metadata {
+                manifest,
+                parts: Arc::new(parts),
+                up: metadata_up.clone(),
+                views: views.clone(),
+            };
             let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
             let addr = listener.local_addr().expect("bound");
             let server = Server::builder()
@@ -162,7 +179,11 @@ impl FakeCluster {
 
     /// The bytes of a track in play order.
     pub(crate) fn track(&self, name: &str) -> Vec<u8> {
-        self.sources.iter().find(|source| source.name == name).expect("a track with this name").bytes()
+        self.sources
+            .iter()
+            .find(|source| source.name == name)
+            .expect("a track with this name")
+            .bytes()
     }
 
     /// `vsplay` with these arguments, connected to this cluster.
@@ -191,12 +212,20 @@ fn build(sources: &[TrackData], scheme: Scheme) -> (Vec<Built>, HashMap<String, 
     (tracks, chunks)
 }
 
-fn parity(first: u64, segments: &[Segment], chunks: &mut HashMap<String, Vec<u8>>) -> Vec<StripeParity> {
+fn parity(
+    first: u64,
+    segments: &[Segment],
+    chunks: &mut HashMap<String, Vec<u8>>,
+) -> Vec<StripeParity> {
     let data: Vec<_> = segments.iter().flat_map(|segment| &segment.chunks).collect();
     let of = |(stripe, data): (u64, &[&ChunkRef])| {
-        let data: Vec<_> = data.iter().map(|chunk| chunks[&chunk.hash.to_string()].clone()).collect();
+        let data: Vec<_> =
+            data.iter().map(|chunk| chunks[&chunk.hash.to_string()].clone()).collect();
         let named = |bytes: Vec<u8>| {
-            let chunk = ChunkRef { hash: Hash::of(&bytes), bytes: u32::try_from(bytes.len()).expect("small") };
+            let chunk = ChunkRef {
+                hash: Hash::of(&bytes),
+                bytes: u32::try_from(bytes.len()).expect("small"),
+            };
             chunks.insert(chunk.hash.to_string(), bytes);
             chunk
         };
@@ -227,7 +256,8 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         let first_segment = no * u32::try_from(SEGMENTS_PER_PART).expect("small");
         let segments = group.to_vec();
         let track = source.name.to_owned();
-        let parity = if scheme == STRIPED { parity(u64::from(no) * 100, &segments, chunks) } else { vec![] };
+        let parity =
+            if scheme == STRIPED { parity(u64::from(no) * 100, &segments, chunks) } else { vec![] };
         parts.push(Part { track, index: no, first_segment, segments, parity, misplaced: vec![] });
     }
     let name = |part: &Part| {
@@ -277,11 +307,17 @@ fn layout(nodes: usize) -> Layout {
         desired_state: DesiredState::In,
     });
     let count = u16::try_from(nodes).expect("few");
-    let slots = (0..8).map(|slot| (0..count.min(5)).map(|i| (slot + i) % count).collect()).collect();
+    let slots =
+        (0..8).map(|slot| (0..count.min(5)).map(|i| (slot + i) % count).collect()).collect();
     Layout::new(Epoch(1), in_layout.collect(), slots).expect("valid")
 }
 
-fn manifest(tracks: &[Built], nodes: &[Arc<Node>], layout: &Layout, scheme: Scheme) -> v1::Manifest {
+fn manifest(
+    tracks: &[Built],
+    nodes: &[Arc<Node>],
+    layout: &Layout,
+    scheme: Scheme,
+) -> v1::Manifest {
     let ids = 1..=u64::try_from(nodes.len()).expect("few");
     let info = |(id, node): (u64, &Arc<Node>)| v1::NodeInfo {
         id,
@@ -328,9 +364,13 @@ async fn start_node(chunks: HashMap<String, Vec<u8>>) -> Arc<Node> {
     node
 }
 
-async fn chunk(State(node): State<Arc<Node>>, Path((asset, hash)): Path<(u64, String)>) -> Response {
+async fn chunk(
+    State(node): State<Arc<Node>>,
+    Path((asset, hash)): Path<(u64, String)>,
+) -> Response {
     let fault = *node.fault.lock().expect("not poisoned");
-    let Some(bytes) = node.chunks.get(&hash).filter(|_| asset == ASSET && fault != Fault::Absent) else {
+    let Some(bytes) = node.chunks.get(&hash).filter(|_| asset == ASSET && fault != Fault::Absent)
+    else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let mut bytes = bytes.clone();
@@ -350,7 +390,9 @@ async fn chunk(State(node): State<Arc<Node>>, Path((asset, hash)): Path<(u64, St
         let node = node.clone();
         async move {
             let mut free_at = node.free_at.lock().await;
-            let takes = Duration::from_secs_f64(f64::from(u32::try_from(piece.len()).expect("small")) / rate as f64);
+            let takes = Duration::from_secs_f64(
+                f64::from(u32::try_from(piece.len()).expect("small")) / rate as f64,
+            );
             *free_at = (*free_at).max(tokio::time::Instant::now()) + takes;
             tokio::time::sleep_until(*free_at).await;
             Ok::<_, std::convert::Infallible>(piece)
@@ -369,7 +411,11 @@ struct Metadata {
 
 impl Metadata {
     fn check(&self) -> Result<(), Status> {
-        if self.up.load(Ordering::Relaxed) { Ok(()) } else { Err(Status::unavailable("metadata is unavailable")) }
+        if self.up.load(Ordering::Relaxed) {
+            Ok(())
+        } else {
+            Err(Status::unavailable("metadata is unavailable"))
+        }
     }
 }
 
@@ -381,25 +427,38 @@ type RpcResult<T> = Result<tonic::Response<T>, Status>;
 
 #[tonic::async_trait]
 impl Meta for Metadata {
-    async fn list_videos(&self, _: Request<v1::ListVideosRequest>) -> RpcResult<v1::ListVideosResponse> {
+    async fn list_videos(
+        &self,
+        _: Request<v1::ListVideosRequest>,
+    ) -> RpcResult<v1::ListVideosResponse> {
         let older = v1::Video { id: "older".to_owned(), created_at_ms: 1, ..v1::Video::default() };
-        let newest = v1::Video { created_at_ms: 2, ..self.manifest.video.clone().unwrap_or_default() };
+        let newest =
+            v1::Video { created_at_ms: 2, ..self.manifest.video.clone().unwrap_or_default() };
         let items = vec![newest, older];
         Ok(v1::ListVideosResponse { items, ..v1::ListVideosResponse::default() }.into())
     }
 
-    async fn get_manifest(&self, request: Request<v1::GetManifestRequest>) -> RpcResult<v1::Manifest> {
+    async fn get_manifest(
+        &self,
+        request: Request<v1::GetManifestRequest>,
+    ) -> RpcResult<v1::Manifest> {
         self.check()?;
         let name = request.into_inner().video;
-        let Some(id) = [VIDEO_ID, OTHER_ID].into_iter().find(|id| name.len() >= 4 && id.starts_with(&name)) else {
+        let Some(id) =
+            [VIDEO_ID, OTHER_ID].into_iter().find(|id| name.len() >= 4 && id.starts_with(&name))
+        else {
             let failure = Failure::new(ErrorCode::NotFound, format!("no video `{name}`"));
             return Err(vs_wire::status_from_failure(&failure));
         };
-        let video = self.manifest.video.clone().map(|video| v1::Video { id: id.to_owned(), ..video });
+        let video =
+            self.manifest.video.clone().map(|video| v1::Video { id: id.to_owned(), ..video });
         Ok(v1::Manifest { video, ..self.manifest.clone() }.into())
     }
 
-    async fn get_fragments(&self, _: Request<v1::GetFragmentsRequest>) -> RpcResult<v1::GetFragmentsResponse> {
+    async fn get_fragments(
+        &self,
+        _: Request<v1::GetFragmentsRequest>,
+    ) -> RpcResult<v1::GetFragmentsResponse> {
         Err(Status::unimplemented("not needed here"))
     }
 
@@ -407,11 +466,17 @@ impl Meta for Metadata {
         Err(Status::unimplemented("not needed here"))
     }
 
-    async fn remove_track(&self, _: Request<v1::RemoveTrackRequest>) -> RpcResult<v1::RemoveTrackResponse> {
+    async fn remove_track(
+        &self,
+        _: Request<v1::RemoveTrackRequest>,
+    ) -> RpcResult<v1::RemoveTrackResponse> {
         Err(Status::unimplemented("not needed here"))
     }
 
-    async fn get_part(&self, request: Request<v1::GetPartRequest>) -> RpcResult<v1::GetPartResponse> {
+    async fn get_part(
+        &self,
+        request: Request<v1::GetPartRequest>,
+    ) -> RpcResult<v1::GetPartResponse> {
         self.check()?;
         let request = request.into_inner();
         let at = usize::try_from(request.no).expect("small");
@@ -420,11 +485,17 @@ impl Meta for Metadata {
         Ok(v1::GetPartResponse { part: part.encode().0 }.into())
     }
 
-    async fn open_client(&self, _: Request<v1::OpenClientRequest>) -> RpcResult<v1::OpenClientResponse> {
+    async fn open_client(
+        &self,
+        _: Request<v1::OpenClientRequest>,
+    ) -> RpcResult<v1::OpenClientResponse> {
         unimplemented()
     }
 
-    async fn close_client(&self, _: Request<v1::CloseClientRequest>) -> RpcResult<v1::CloseClientResponse> {
+    async fn close_client(
+        &self,
+        _: Request<v1::CloseClientRequest>,
+    ) -> RpcResult<v1::CloseClientResponse> {
         unimplemented()
     }
 
@@ -448,25 +519,37 @@ impl Meta for Metadata {
         unimplemented()
     }
 
-    async fn count_view(&self, request: Request<v1::CountViewRequest>) -> RpcResult<v1::CountViewResponse> {
+    async fn count_view(
+        &self,
+        request: Request<v1::CountViewRequest>,
+    ) -> RpcResult<v1::CountViewResponse> {
         self.check()?;
-        self.views
-            .fetch_add(u64::from([VIDEO_ID, OTHER_ID].contains(&request.get_ref().video.as_str())), Ordering::Relaxed);
+        self.views.fetch_add(
+            u64::from([VIDEO_ID, OTHER_ID].contains(&request.get_ref().video.as_str())),
+            Ordering::Relaxed,
+        );
         Ok(v1::CountViewResponse {}.into())
     }
 
-    async fn set_redundancy(&self, _: Request<v1::SetRedundancyRequest>) -> RpcResult<v1::RedundancyInfo> {
+    async fn set_redundancy(
+        &self,
+        _: Request<v1::SetRedundancyRequest>,
+    ) -> RpcResult<v1::RedundancyInfo> {
         unimplemented()
     }
 
-    async fn list_redundancy(&self, _: Request<v1::ListRedundancyRequest>) -> RpcResult<v1::ListRedundancyResponse> {
+    async fn list_redundancy(
+        &self,
+        _: Request<v1::ListRedundancyRequest>,
+    ) -> RpcResult<v1::ListRedundancyResponse> {
         unimplemented()
     }
 }
 
 #[tonic::async_trait]
 impl Cluster for Metadata {
-    type WatchStream = std::pin::Pin<Box<dyn futures::Stream<Item = Result<v1::ClusterState, Status>> + Send>>;
+    type WatchStream =
+        std::pin::Pin<Box<dyn futures::Stream<Item = Result<v1::ClusterState, Status>> + Send>>;
 
     async fn watch(&self, _: Request<v1::ClusterWatchRequest>) -> RpcResult<Self::WatchStream> {
         self.check()?;

@@ -41,7 +41,8 @@ fn report(path: &std::path::Path) -> serde_json::Value {
 fn play_with_report(fake: &FakeCluster, args: &[&str]) -> (Output, serde_json::Value) {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("report.json");
-    let all = [&["--headless", "--no-clock", "--report", path.to_str().expect("text")], args].concat();
+    let all =
+        [&["--headless", "--no-clock", "--report", path.to_str().expect("text")], args].concat();
     let output = fake.play(&all);
     (output, report(&path))
 }
@@ -68,7 +69,8 @@ fn output_equals_tracks_byte_for_byte() {
     let contract = "startup_ms rebuffer_count rebuffer_ms avg_buffer_ms played_ms bytes_fetched bytes_wasted \
                     throughput_mbps chunks_verified failovers hedges switches scheduler nodes tracks";
     assert_eq!(keys, contract.split_whitespace().collect::<Vec<_>>());
-    let node: Vec<_> = report["nodes"][0].as_object().expect("an object").keys().map(String::as_str).collect();
+    let node: Vec<_> =
+        report["nodes"][0].as_object().expect("an object").keys().map(String::as_str).collect();
     assert_eq!(node.join(" "), "id score latency_ms bandwidth_mbps reliability chunks share");
 }
 
@@ -103,11 +105,15 @@ fn outputs_go_to_files_and_stdout() {
     let path = dir.path().to_str().expect("text");
     assert!(fake.play(&["--headless", "--no-clock", "-O", path, "@last"]).status.success());
     assert_eq!(std::fs::read(dir.path().join("v0.mp4")).expect("written"), fake.track("v0"));
-    assert_eq!(std::fs::read(dir.path().join("a0-eng.m4a")).expect("written"), fake.track("a0-eng"));
+    assert_eq!(
+        std::fs::read(dir.path().join("a0-eng.m4a")).expect("written"),
+        fake.track("a0-eng")
+    );
     let piped = fake.play(&["--headless", "--no-clock", "--video", "off", "-O", "-", VIDEO_ID]);
     assert_eq!(piped.stdout, fake.track("a0-eng"));
     let lines = fake.play(&["--headless", "--no-clock", "--status-json", "-", VIDEO_ID]);
-    let last = String::from_utf8_lossy(&lines.stdout).lines().last().map(str::to_owned).expect("a line");
+    let last =
+        String::from_utf8_lossy(&lines.stdout).lines().last().map(str::to_owned).expect("a line");
     let status: serde_json::Value = serde_json::from_str(&last).expect("JSON");
     assert_eq!((&status["state"], &status["position_ms"]), (&"ended".into(), &10_000.into()));
 }
@@ -115,7 +121,8 @@ fn outputs_go_to_files_and_stdout() {
 #[test]
 fn start_and_end_select_whole_segments() {
     let fake = FakeCluster::start(video(), 1);
-    let args = ["--headless", "--no-clock", "-O", "-", "--start", "2s", "--end", "0:03.5", VIDEO_ID];
+    let args =
+        ["--headless", "--no-clock", "-O", "-", "--start", "2s", "--end", "0:03.5", VIDEO_ID];
     let source = video().remove(1);
     assert_eq!(fake.play(&args).stdout, [source.init.clone(), source.segments[1].clone()].concat());
 }
@@ -128,8 +135,12 @@ fn fails_over_from_corrupt_and_failing_nodes() {
         let (output, report) = play_with_report(&fake, &[VIDEO_ID]);
         assert_eq!(output.status.code(), Some(0), "{fault:?} {}", stderr(&output));
         assert!(report["failovers"].as_u64() >= Some(1), "{fault:?} {report}");
-        let faulty =
-            report["nodes"].as_array().expect("a list").iter().find(|node| node["id"] == "n1").expect("listed");
+        let faulty = report["nodes"]
+            .as_array()
+            .expect("a list")
+            .iter()
+            .find(|node| node["id"] == "n1")
+            .expect("listed");
         assert!(faulty["reliability"].as_f64() < Some(1.0), "{fault:?} {faulty}");
     }
 }
@@ -141,7 +152,8 @@ fn lost_chunk_error_lists_every_node_asked() {
     let file = dir.path().join("out");
     for fault in [Fault::Corrupt, Fault::Absent] {
         (0..2).for_each(|node| fake.set_fault(node, fault));
-        let output = fake.play(&["--headless", "--no-clock", "-O", file.to_str().expect("text"), VIDEO_ID]);
+        let output =
+            fake.play(&["--headless", "--no-clock", "-O", file.to_str().expect("text"), VIDEO_ID]);
         let text = stderr(&output);
         assert_eq!(output.status.code(), Some(8), "{text}");
         assert!(text.contains("[VS-E0801]") && text.contains("no intact copy"), "{text}");
@@ -173,14 +185,24 @@ fn bandwidth_a_fifth_above_the_bitrate_is_enough() {
     let report = report(&path);
     assert_eq!(report["rebuffer_count"], 0, "{report}");
     assert_eq!(report["played_ms"], 10_000);
-    assert!(began.elapsed() < Duration::from_secs(19), "starts before everything is fetched: {:?}", began.elapsed());
+    assert!(
+        began.elapsed() < Duration::from_secs(19),
+        "starts before everything is fetched: {:?}",
+        began.elapsed()
+    );
 }
 
 /// Waits until the player that writes its status to this file has played half a second.
 fn await_played(fake: &FakeCluster, file: &str) {
-    let position_ms = |line: &str| serde_json::from_str::<serde_json::Value>(line).ok()?["position_ms"].as_u64();
+    let position_ms =
+        |line: &str| serde_json::from_str::<serde_json::Value>(line).ok()?["position_ms"].as_u64();
     wait_until(|| {
-        fake.machine.read(file).lines().any(|line| position_ms(line) > Some(500)).then_some(()).ok_or("not playing")
+        fake.machine
+            .read(file)
+            .lines()
+            .any(|line| position_ms(line) > Some(500))
+            .then_some(())
+            .ok_or("not playing")
     });
 }
 
@@ -189,7 +211,10 @@ fn real_time_playback_survives_a_metadata_outage() {
     let mut fake = FakeCluster::start(small_video(), 1);
     let _alone = fake.machine.alone();
     let began = Instant::now();
-    let child = fake.command(&["--headless", "--status-json", "status", VIDEO_ID]).spawn().expect("vsplay runs");
+    let child = fake
+        .command(&["--headless", "--status-json", "status", VIDEO_ID])
+        .spawn()
+        .expect("vsplay runs");
     await_played(&fake, "status");
     fake.metadata_up.store(false, Ordering::Relaxed);
     assert!(child.wait_with_output().expect("ends").status.success());
@@ -211,7 +236,11 @@ fn errors_have_documented_exit_codes() {
     ] {
         let output = fake.play(args);
         assert_eq!(output.status.code(), Some(code), "{args:?} {}", stderr(&output));
-        assert!(stderr(&output).starts_with("error: ") && stderr(&output).contains(message), "{}", stderr(&output));
+        assert!(
+            stderr(&output).starts_with("error: ") && stderr(&output).contains(message),
+            "{}",
+            stderr(&output)
+        );
     }
     let addr = fake.meta_addr;
     let machine = fake.stop();
@@ -238,10 +267,19 @@ fn closed_pipe_is_not_an_error() {
 #[test]
 fn signals_have_exit_codes_and_write_the_report() {
     let fake = FakeCluster::start(small_video(), 1);
-    for (signal, code) in [(nix::sys::signal::Signal::SIGINT, 130), (nix::sys::signal::Signal::SIGTERM, 143)] {
+    for (signal, code) in
+        [(nix::sys::signal::Signal::SIGINT, 130), (nix::sys::signal::Signal::SIGTERM, 143)]
+    {
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("report.json");
-        let args = ["--headless", "--report", path.to_str().expect("text"), "--status-json", signal.as_str(), VIDEO_ID];
+        let args = [
+            "--headless",
+            "--report",
+            path.to_str().expect("text"),
+            "--status-json",
+            signal.as_str(),
+            VIDEO_ID,
+        ];
         let mut child = fake.command(&args).spawn().expect("vsplay runs");
         await_played(&fake, signal.as_str());
         let id = nix::unistd::Pid::from_raw(i32::try_from(child.id()).expect("small"));

@@ -35,7 +35,8 @@ impl Machine {
         let shared = Some(CORES.read().unwrap_or_else(PoisonError::into_inner));
         let machine = Self { home: tempfile::tempdir().expect("a directory"), shared };
         fs::create_dir(machine.path("bin")).expect("writable");
-        fs::write(machine.path("mpv.conf"), "vo=null\nao=null\nosc=no\nload-scripts=no\n").expect("writable");
+        fs::write(machine.path("mpv.conf"), "vo=null\nao=null\nosc=no\nload-scripts=no\n")
+            .expect("writable");
         machine.install("ffmpeg");
         machine
     }
@@ -71,13 +72,19 @@ impl Machine {
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.env_clear().current_dir(&self.home);
-        command.envs(["HOME", "TMPDIR", "MPV_HOME", "XDG_RUNTIME_DIR"].map(|name| (name, self.home.path())));
-        for (name, file) in [("PATH", "bin"), ("XDG_STATE_HOME", "state"), ("VSPLAY_CONFIG", "none")] {
+        command.envs(
+            ["HOME", "TMPDIR", "MPV_HOME", "XDG_RUNTIME_DIR"].map(|name| (name, self.home.path())),
+        );
+        for (name, file) in
+            [("PATH", "bin"), ("XDG_STATE_HOME", "state"), ("VSPLAY_CONFIG", "none")]
+        {
             command.env(name, self.path(file));
         }
         command.env("PULSE_SERVER", format!("unix:{}", self.path("pulse.socket").display()));
-        command
-            .envs(["DBUS_SESSION_BUS_ADDRESS", "DBUS_SYSTEM_BUS_ADDRESS"].map(|name| (name, "unix:path=/nonexistent")));
+        command.envs(
+            ["DBUS_SESSION_BUS_ADDRESS", "DBUS_SYSTEM_BUS_ADDRESS"]
+                .map(|name| (name, "unix:path=/nonexistent")),
+        );
         command.envs([("SDL_AUDIODRIVER", "dummy"), ("SDL_VIDEODRIVER", "dummy")]);
         command.envs([("TERM", "xterm-256color"), ("COLORTERM", "truecolor")]);
         command
@@ -85,7 +92,9 @@ impl Machine {
 }
 
 pub(crate) fn find_tool(name: &str) -> Option<PathBuf> {
-    env::split_paths(&env::var_os("PATH")?).map(|folder| folder.join(name)).find(|file| file.is_file())
+    env::split_paths(&env::var_os("PATH")?)
+        .map(|folder| folder.join(name))
+        .find(|file| file.is_file())
 }
 
 pub(crate) fn has_tools(names: &[&str]) -> bool {

@@ -31,7 +31,8 @@ fn mode_follows_the_flag_or_the_terminal() {
     }
     let mut fake = FakeCluster::start(vec![clips::pattern()], 1);
     let _alone = fake.machine.alone();
-    let asked = ["kitty", "sixel", "octant", "quadrant", "half", "ascii"].map(|mode| (mode, ("TMUX=1", false, mode)));
+    let asked = ["kitty", "sixel", "octant", "quadrant", "half", "ascii"]
+        .map(|mode| (mode, ("TMUX=1", false, mode)));
     let detected = [
         ("TERM=xterm-kitty", false, "kitty"),
         ("", true, "sixel"),
@@ -42,17 +43,25 @@ fn mode_follows_the_flag_or_the_terminal() {
         ("TERM=xterm-kitty TMUX=1", false, "octant"),
         ("TERM=tmux-256color VTE_VERSION=7800", true, "quadrant"),
     ];
-    for (flag, (variables, has_sixel, mode)) in asked.into_iter().chain(detected.map(|case| ("auto", case))) {
+    for (flag, (variables, has_sixel, mode)) in
+        asked.into_iter().chain(detected.map(|case| ("auto", case)))
+    {
         let mut command = fake.command(&["--video", flag, VIDEO_ID]);
         command.envs(variables.split(' ').filter_map(|pair| pair.split_once('=')));
         let terminal = Terminal::run(&command, Line { has_sixel, ..Line::default() });
         wait_until(|| match drawn_mode(&terminal) {
             Some(drawn) if drawn == mode => Ok(()),
-            drawn => Err(format!("{flag} {variables}: {drawn:?} for {mode}\n{}", terminal.screen().text())),
+            drawn => Err(format!(
+                "{flag} {variables}: {drawn:?} for {mode}\n{}",
+                terminal.screen().text()
+            )),
         });
         let text = terminal.quit();
         assert!(text.rfind("_Ga=d") >= text.rfind("_Ga=T"), "no image stays");
-        assert!(!(variables.contains("COLOR") && text.contains("48;2;")), "{variables} has no 24-bit colour");
+        assert!(
+            !(variables.contains("COLOR") && text.contains("48;2;")),
+            "{variables} has no 24-bit colour"
+        );
     }
 }
 
@@ -70,7 +79,9 @@ fn keys_are_answered_within_100_ms_of_a_slow_line() {
     let mut waits = Vec::new();
     for (key, answer) in [("]", "1.25x"), ("[", "1.00x")].repeat(4) {
         let filled = terminal.screen().output.len() + if waits.is_empty() { 15_000 } else { 2_500 };
-        wait_until(|| (terminal.screen().output.len() > filled).then_some(()).ok_or("the line is idle"));
+        wait_until(|| {
+            (terminal.screen().output.len() > filled).then_some(()).ok_or("the line is idle")
+        });
         terminal.press(key);
         let mut replay = terminal.screen().clone();
         terminal.wait_for(answer);
@@ -91,14 +102,22 @@ fn quality_changes_without_a_gap() {
     if !has_tools(&["ffmpeg"]) {
         return;
     }
-    let mut fake = FakeCluster::start(vec![clips::counter("v0", 90), clips::counter("360p", 36)], 1);
+    let mut fake =
+        FakeCluster::start(vec![clips::counter("v0", 90), clips::counter("360p", 36)], 1);
     let _alone = fake.machine.alone();
     // a gap of the player comes every time, one of the machine does not
     assert!((0..3).any(|_| changes_quality_smoothly(&fake)));
 }
 
 fn changes_quality_smoothly(fake: &FakeCluster) -> bool {
-    let args = ["--no-resume", "--target-buffer=2.5", "--low-water=1", "--start-buffer=1", "--report=report", VIDEO_ID];
+    let args = [
+        "--no-resume",
+        "--target-buffer=2.5",
+        "--low-water=1",
+        "--start-buffer=1",
+        "--report=report",
+        VIDEO_ID,
+    ];
     let mut terminal = Terminal::open(fake, &args);
     terminal.wait_for("PLAYING");
     // The whole screen has more lines than the low rendition.
@@ -115,7 +134,8 @@ fn changes_quality_smoothly(fake: &FakeCluster) -> bool {
     eprintln!("frames around the change: {numbers:?}, with {gap:?} between the renditions");
 
     terminal.quit();
-    let report: serde_json::Value = serde_json::from_str(&fake.machine.read("report")).expect("JSON");
+    let report: serde_json::Value =
+        serde_json::from_str(&fake.machine.read("report")).expect("JSON");
     assert!(report["switches"] == 1 && report["rebuffer_count"] == 0, "{report}");
     numbers.windows(2).all(|pair| (1..=2).contains(&((pair[1] + 25 - pair[0]) % 25)))
         && gap < Duration::from_millis(120)

@@ -21,7 +21,9 @@ pub(crate) struct Served {
 impl Served {
     pub(crate) fn start(player: &mut Command) -> Self {
         let stderr = player.get_current_dir().expect("a home").join("stderr");
-        player.args(["--headless", "--serve", "127.0.0.1:0"]).stderr(File::create(&stderr).expect("writable"));
+        player
+            .args(["--headless", "--serve", "127.0.0.1:0"])
+            .stderr(File::create(&stderr).expect("writable"));
         let mut served = Self { process: Process::spawn(player), addr: String::new(), stderr };
         served.addr = wait_until(|| {
             let text = served.stderr();
@@ -39,7 +41,9 @@ impl Served {
     /// Status code and body.
     #[track_caller]
     pub(crate) fn send(&self, request: &str, headers: &str, body: &str) -> (u16, String) {
-        let Ok(mut stream) = TcpStream::connect(&self.addr) else { panic!("the player is gone: {}", self.stderr()) };
+        let Ok(mut stream) = TcpStream::connect(&self.addr) else {
+            panic!("the player is gone: {}", self.stderr())
+        };
         stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
         let text = format!(
             "{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",

@@ -26,21 +26,25 @@ fn beeps(mut sound: impl Read) -> impl Iterator<Item = usize> {
         sound.read_exact(&mut block).ok()?;
         Some(block.as_chunks().0.iter().any(|sample| i16::from_le_bytes(*sample) > 5000))
     });
-    loudness
-        .enumerate()
-        .filter_map(move |(ms, is_loud)| (is_loud && ms - std::mem::replace(&mut last_loud, ms) > 100).then_some(ms))
+    loudness.enumerate().filter_map(move |(ms, is_loud)| {
+        (is_loud && ms - std::mem::replace(&mut last_loud, ms) > 100).then_some(ms)
+    })
 }
 
 /// A private PulseAudio with only a null sink, its recorder, and when each beep is heard.
 fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
     ["pulseaudio", "parec"].into_iter().for_each(|tool| machine.install(tool));
     let (socket, mut server) = (machine.path("pulse.socket"), machine.command("pulseaudio"));
-    server.args("-n --daemonize=no --exit-idle-time=-1 --disable-shm --realtime=no --high-priority=no".split(' '));
+    server.args(
+        "-n --daemonize=no --exit-idle-time=-1 --disable-shm --realtime=no --high-priority=no"
+            .split(' '),
+    );
     server.args(["-L", "module-null-sink rate=48000 norewinds=1", "-L"]);
     server.arg(format!("module-native-protocol-unix auth-anonymous=1 socket={}", socket.display()));
     let server = Process::spawn(server.stderr(Stdio::null()));
     wait_until(|| std::os::unix::net::UnixStream::connect(&socket));
-    let args = "-d null.monitor --format=s16le --rate=48000 --channels=2 --latency-msec=10".split(' ');
+    let args =
+        "-d null.monitor --format=s16le --rate=48000 --channels=2 --latency-msec=10".split(' ');
     let mut recorder = Process::spawn(machine.command("parec").args(args).stdout(Stdio::piped()));
     let (mut sound, (heard, times)) = (recorder.0.stdout.take().expect("piped"), mpsc::channel());
     sound.read_exact(&mut [0; BYTES_PER_MS]).expect("a recording");
@@ -55,9 +59,14 @@ fn offsets_ms(terminal: &Terminal, heard: &Receiver<Instant>) -> [f64; 5] {
     let beeps = [(); 5].map(|()| heard.recv_timeout(PATIENCE).expect("a beep"));
     thread::sleep(Duration::from_millis(200));
     let colors = terminal.screen().colors.clone();
-    let flashes = colors.windows(2).filter(|pair| pair[0].1[0] < 128 && pair[1].1[0] >= 128).map(|pair| pair[1].0);
+    let flashes = colors
+        .windows(2)
+        .filter(|pair| pair[0].1[0] < 128 && pair[1].1[0] >= 128)
+        .map(|pair| pair[1].0);
     let ms = |time: Instant| (time - began).as_millis() as f64;
-    let nearest = |beep| flashes.clone().map(|flash| ms(flash) - ms(beep)).min_by(|a, b| a.abs().total_cmp(&b.abs()));
+    let nearest = |beep| {
+        flashes.clone().map(|flash| ms(flash) - ms(beep)).min_by(|a, b| a.abs().total_cmp(&b.abs()))
+    };
     let mut offsets = beeps.map(|beep| nearest(beep).expect("a flash"));
     offsets.sort_by(f64::total_cmp);
     offsets
@@ -86,7 +95,9 @@ fn sound_and_picture_are_within_40_ms() {
     terminal.press("]]");
     terminal.wait_for("1.50x");
     let fast = offsets_ms(&terminal, &heard);
-    eprintln!("ms from beep to flash: start {start:?}, seek {seek:?}, pause {pause:?}, at 1.5x {fast:?}");
+    eprintln!(
+        "ms from beep to flash: start {start:?}, seek {seek:?}, pause {pause:?}, at 1.5x {fast:?}"
+    );
     assert!([start, seek, pause, fast].iter().all(|[_, _, median, ..]| median.abs() <= 40.0));
     terminal.quit();
 }
@@ -106,10 +117,13 @@ fn first_program_that_works_plays() {
     for file in ["pw-cat.pcm", "aplay.pcm", "ffplay.pcm"] {
         let mut command = fake.command(&["--player", "builtin", VIDEO_ID]);
         // SDL's dummy that keeps what it gets.
-        let player = Served::start(command.envs([("SDL_AUDIODRIVER", "disk"), ("SDL_DISKAUDIOFILE", "ffplay.pcm")]));
+        let player = Served::start(
+            command.envs([("SDL_AUDIODRIVER", "disk"), ("SDL_DISKAUDIOFILE", "ffplay.pcm")]),
+        );
         player.wait_for(|status| number(status, "position_ms") > 1_000);
         wait_until(|| {
-            let times: Vec<_> = beeps(&std::fs::read(machine.path(file)).unwrap_or_default()[..]).collect();
+            let times: Vec<_> =
+                beeps(&std::fs::read(machine.path(file)).unwrap_or_default()[..]).collect();
             match times[..] {
                 [.., a, b, c] if [b - a, c - b].iter().all(|ms| ms.abs_diff(440) < 4) => Ok(()),
                 _ => Err(format!("{file} has beeps at {times:?}\n{}", player.stderr())),
@@ -125,9 +139,11 @@ fn silence_is_said_once() {
         return;
     }
     let fake = FakeCluster::start(clips::flash_and_beep(), 1);
-    fake.machine.install_script("aplay", "exec <&-; /bin/sleep 0.05; echo no such card >&2; exit 1");
+    fake.machine
+        .install_script("aplay", "exec <&-; /bin/sleep 0.05; echo no such card >&2; exit 1");
     let player = Served::start(&mut fake.command(&["--player", "builtin", VIDEO_ID, OTHER_ID]));
-    let log = player.wait_for(|status| status["log"].to_string().contains("no sound"))["log"].to_string();
+    let log =
+        player.wait_for(|status| status["log"].to_string().contains("no sound"))["log"].to_string();
     assert!(log.contains("aplay: no such card"), "{log}");
     player.seek(39_600);
     player.wait_for(|status| status["video"] == OTHER_ID && number(status, "position_ms") > 400);

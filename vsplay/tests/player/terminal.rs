@@ -61,8 +61,10 @@ impl Screen {
         self.output.push(byte);
         match &self.output[self.done..] {
             [0x1b, b'[', numbers @ .., 0x40..=0x7e] => {
-                let numbers: Vec<_> =
-                    String::from_utf8_lossy(numbers).split(';').map(|n| n.parse().unwrap_or(0)).collect();
+                let numbers: Vec<_> = String::from_utf8_lossy(numbers)
+                    .split(';')
+                    .map(|n| n.parse().unwrap_or(0))
+                    .collect();
                 self.control(byte, &numbers);
             }
             // An image, or the end of one.
@@ -78,19 +80,25 @@ impl Screen {
 
     fn control(&mut self, last: u8, numbers: &[usize]) {
         match (last, numbers) {
-            (b'H', [row, column]) => self.cursor = (row.saturating_sub(1), column.saturating_sub(1)),
+            (b'H', [row, column]) => {
+                self.cursor = (row.saturating_sub(1), column.saturating_sub(1))
+            }
             (b'J', _) => self.cells.iter_mut().for_each(|row| row.fill(' ')),
             (b'm', &[48, 2, red, green, blue, ..]) => self.background = Some([red, green, blue]),
             (b'm', [0]) => self.background = None,
             _ if self.line.is_mute => {}
             (b'n', [5]) => self.answers += "\x1b[0n",
-            (b'c', _) => self.answers += if self.line.has_sixel { "\x1b[?62;4;22c" } else { "\x1b[?62;22c" },
+            (b'c', _) => {
+                self.answers += if self.line.has_sixel { "\x1b[?62;4;22c" } else { "\x1b[?62;22c" }
+            }
             _ => {}
         }
     }
 
     fn print(&mut self, character: char) {
-        if let Some(cell) = self.cells.get_mut(self.cursor.0).and_then(|row| row.get_mut(self.cursor.1)) {
+        if let Some(cell) =
+            self.cells.get_mut(self.cursor.0).and_then(|row| row.get_mut(self.cursor.1))
+        {
             *cell = character;
         }
         if self.cursor == PROBE {
@@ -113,7 +121,8 @@ impl Terminal {
     }
 
     pub(crate) fn run(player: &Command, line: Line) -> Self {
-        let size = Winsize { ws_row: ROWS, ws_col: COLUMNS, ws_xpixel: COLUMNS * 4, ws_ypixel: ROWS * 8 };
+        let size =
+            Winsize { ws_row: ROWS, ws_col: COLUMNS, ws_xpixel: COLUMNS * 4, ws_ypixel: ROWS * 8 };
         let pty = openpty(Some(&size), None).expect("a pseudo-terminal");
         // A terminal that a program holds open would never hang up.
         for end in [&pty.master, &pty.slave] {
@@ -122,7 +131,9 @@ impl Terminal {
         // Without a session of its own, /dev/tty would be the terminal of whoever runs the tests.
         let mut command = Command::new(find_tool("setsid").expect("util-linux"));
         command.arg("--ctty").arg(player.get_program()).args(player.get_args());
-        command.env_clear().envs(player.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        command
+            .env_clear()
+            .envs(player.get_envs().filter_map(|(name, value)| Some((name, value?))));
         command.current_dir(player.get_current_dir().expect("a home"));
         let slave = || pty.slave.try_clone().expect("a descriptor");
         let process = Process::spawn(command.stdin(slave()).stdout(slave()).stderr(slave()));
@@ -130,7 +141,12 @@ impl Terminal {
         let screen = Arc::new(Mutex::new(Screen { cells, line, ..Screen::default() }));
         let master = Arc::new(File::from(pty.master));
         let (input, shown) = (Arc::downgrade(&master), screen.clone());
-        Self { process, master: Some(master), screen, emulator: thread::spawn(move || emulate(&input, &shown, line)) }
+        Self {
+            process,
+            master: Some(master),
+            screen,
+            emulator: thread::spawn(move || emulate(&input, &shown, line)),
+        }
     }
 
     pub(crate) fn screen(&self) -> MutexGuard<'_, Screen> {
@@ -163,7 +179,9 @@ impl Terminal {
     #[track_caller]
     pub(crate) fn end(mut self) -> (Option<i32>, String) {
         let code = self.process.exit_code();
-        wait_until(|| self.emulator.is_finished().then_some(()).ok_or("the terminal is still in use"));
+        wait_until(|| {
+            self.emulator.is_finished().then_some(()).ok_or("the terminal is still in use")
+        });
         (code, self.text())
     }
 

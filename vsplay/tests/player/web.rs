@@ -33,7 +33,11 @@ fn routes_answer_and_controls_take_effect() {
         assert!(answer.0 == code && answer.1.contains(text), "{request}: {answer:?}");
     }
     assert!(number(&player.json("GET /api/stats", "", 200), "chunks_verified") > 0);
-    wait_until(|| player.json("GET /api/history", "", 200)["items"][0]["position_ms"].as_u64().ok_or("no history"));
+    wait_until(|| {
+        player.json("GET /api/history", "", 200)["items"][0]["position_ms"]
+            .as_u64()
+            .ok_or("no history")
+    });
     assert_eq!(player.act("pause")["state"], "paused");
     assert_eq!(player.seek(31_500)["position_ms"], 31_500);
     assert_eq!(player.control(json!({ "action": "speed", "speed": 4 }))["speed"], 4.0);
@@ -44,7 +48,10 @@ fn routes_answer_and_controls_take_effect() {
         ("audio", "deu", "a1-deu"),
         ("subs", "eng", "s0-eng"),
     ] {
-        assert_eq!(player.control(json!({ "action": action, "track": track }))[action]["chosen"], chosen);
+        assert_eq!(
+            player.control(json!({ "action": action, "track": track }))[action]["chosen"],
+            chosen
+        );
     }
     for action in ["exclude", "include"] {
         let status = player.control(json!({ "action": action, "node": "n1" }));
@@ -80,13 +87,21 @@ fn bad_input_other_sites_and_a_taken_port_are_refused() {
         "Host: other.invalid",
         "Host: localhost.invalid\r\nOrigin: http://localhost.invalid",
     ] {
-        assert_eq!(player.send("POST /api/control", headers, r#"{"action":"quit"}"#).0, 403, "{headers}");
+        assert_eq!(
+            player.send("POST /api/control", headers, r#"{"action":"quit"}"#).0,
+            403,
+            "{headers}"
+        );
         assert_eq!(player.send("GET /api/status", headers, "").0, 403, "{headers}");
     }
-    assert_eq!(player.send("GET /api/status", &from(&format!("http://{}", player.addr)), "").0, 200);
+    assert_eq!(
+        player.send("GET /api/status", &from(&format!("http://{}", player.addr)), "").0,
+        200
+    );
     let second = fake.play(&["--headless", "--serve", &player.addr, VIDEO_ID]);
     assert!(
-        !second.status.success() && String::from_utf8_lossy(&second.stderr).contains("cannot listen"),
+        !second.status.success()
+            && String::from_utf8_lossy(&second.stderr).contains("cannot listen"),
         "{second:?}"
     );
     player.wait_for(|status| status["state"] == "playing" && status["speed"] == 1.0);

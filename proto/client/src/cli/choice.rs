@@ -25,7 +25,9 @@ impl ColorWhen {
             Self::Always => true,
             Self::Never => false,
             Self::Auto => {
-                stream.is_terminal() && variable("NO_COLOR").is_none() && variable("TERM").is_none_or(|t| t != "dumb")
+                stream.is_terminal()
+                    && variable("NO_COLOR").is_none()
+                    && variable("TERM").is_none_or(|t| t != "dumb")
             }
         }
     }

@@ -110,9 +110,12 @@ impl Config {
         let path = config_path(program)?;
         match fs::read_to_string(&path) {
             Ok(text) => Self::parse(&path, &text),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Self { path, file: File::default() }),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                Ok(Self { path, file: File::default() })
+            }
             Err(error) => {
-                Err(Failure::new(ErrorCode::Config, format!("cannot read {}", path.display())).because(error))
+                Err(Failure::new(ErrorCode::Config, format!("cannot read {}", path.display()))
+                    .because(error))
             }
         }
     }
@@ -123,9 +126,14 @@ impl Config {
     /// `Config`, with the line, when it is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, Failure> {
         let file: File = toml::from_str(text).map_err(|error| {
-            let line = error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count());
+            let line =
+                error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count());
             let place = line.map_or_else(String::new, |line| format!(" line {}", line + 1));
-            let failure = invalid(format!("{}{place}: {}", path.display(), error.message().replace('\n', " ")));
+            let failure = invalid(format!(
+                "{}{place}: {}",
+                path.display(),
+                error.message().replace('\n', " ")
+            ));
             match line
                 .and_then(|line| text.lines().nth(line))
                 .map(str::trim)
@@ -136,7 +144,8 @@ impl Config {
             }
         })?;
         for name in file.contexts.keys() {
-            check_context_name(name).map_err(|why| invalid(format!("{}: {why}", path.display())))?;
+            check_context_name(name)
+                .map_err(|why| invalid(format!("{}: {why}", path.display())))?;
         }
         Ok(Self { path: path.to_owned(), file })
     }
@@ -164,10 +173,11 @@ impl Config {
     /// `Config` when the file has no such context.
     pub fn current(&self) -> Result<Option<&str>, Failure> {
         match self.file.current.as_deref() {
-            Some(name) if !self.file.contexts.contains_key(name) => {
-                Err(invalid(format!("{}: the current context `{name}` is not in the file", self.path.display()))
-                    .hint("choose one with `vsctl context use NAME`"))
-            }
+            Some(name) if !self.file.contexts.contains_key(name) => Err(invalid(format!(
+                "{}: the current context `{name}` is not in the file",
+                self.path.display()
+            ))
+            .hint("choose one with `vsctl context use NAME`")),
             current => Ok(current),
         }
     }
@@ -184,8 +194,10 @@ impl Config {
     /// `NotFound`, with a list of all contexts.
     pub fn context(&self, name: &str) -> Result<&ContextSettings, Failure> {
         self.file.contexts.get(name).ok_or_else(|| {
-            let mut failure =
-                Failure::new(ErrorCode::NotFound, format!("no context `{name}` in {}", self.path.display()));
+            let mut failure = Failure::new(
+                ErrorCode::NotFound,
+                format!("no context `{name}` in {}", self.path.display()),
+            );
             failure.why.extend(self.file.contexts.keys().cloned());
             failure.hint(format!("add it with `vsctl context add {name} HOST:PORT`"))
         })
@@ -202,7 +214,8 @@ impl Config {
         if let Some((value, origin)) = given {
             return Setting { value, origin };
         }
-        let from_context = context.and_then(|name| Some((get(self.file.contexts.get(name)?)?, name)));
+        let from_context =
+            context.and_then(|name| Some((get(self.file.contexts.get(name)?)?, name)));
         if let Some((value, name)) = from_context {
             return Setting { value, origin: Origin::Context(name.to_owned()) };
         }
@@ -244,7 +257,8 @@ fn dirs() -> Result<directories::ProjectDirs, Failure> {
 /// Why the name is invalid.
 pub fn check_context_name(name: &str) -> Result<(), String> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-    let is_valid = name.len() <= CONTEXT_CHARS_MAX && name.chars().all(allowed) && !name.starts_with('-');
+    let is_valid =
+        name.len() <= CONTEXT_CHARS_MAX && name.chars().all(allowed) && !name.starts_with('-');
     if name.is_empty() || !is_valid {
         return Err(format!(
             "`{name}` cannot name a context: use up to {CONTEXT_CHARS_MAX} letters, digits, `.`, `_`, `-`"
@@ -262,12 +276,16 @@ fn endpoints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<St
     flags::endpoints(&list.join(",")).map(|list| Some(list.0)).map_err(D::Error::custom)
 }
 
-fn parsed<'de, D: Deserializer<'de>, T: FromStr<Err: Display>>(deserializer: D) -> Result<Option<T>, D::Error> {
+fn parsed<'de, D: Deserializer<'de>, T: FromStr<Err: Display>>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
     String::deserialize(deserializer)?.parse().map(Some).map_err(D::Error::custom)
 }
 
 fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {
-    flags::positive_duration(&String::deserialize(deserializer)?).map(Some).map_err(D::Error::custom)
+    flags::positive_duration(&String::deserialize(deserializer)?)
+        .map(Some)
+        .map_err(D::Error::custom)
 }
 
 #[cfg(test)]
@@ -291,7 +309,11 @@ mod tests {
         ] {
             let failure = parse(text).expect_err(text);
             assert_eq!(failure.code, ErrorCode::Config);
-            assert!(failure.what.starts_with(&format!("/c/config.toml line {line}: ")), "{}", failure.what);
+            assert!(
+                failure.what.starts_with(&format!("/c/config.toml line {line}: ")),
+                "{}",
+                failure.what
+            );
             assert!(failure.what.contains(word), "{}", failure.what);
         }
     }
@@ -308,7 +330,8 @@ mod tests {
     #[test]
     fn every_key_is_documented() {
         for (key, _) in ContextSettings::KEYS {
-            let failure = parse(&format!("[defaults]\n{key} = {{}}\n")).expect_err("of no sensible type");
+            let failure =
+                parse(&format!("[defaults]\n{key} = {{}}\n")).expect_err("of no sensible type");
             assert!(!failure.what.contains("unknown"), "{key}: {}", failure.what);
         }
         let failure = parse("[defaults]\nx = 1\n").expect_err("unknown");

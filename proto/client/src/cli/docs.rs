@@ -16,7 +16,8 @@ use clap_complete::Shell;
 use super::flags::RELEASE;
 
 /// Supported shells and their folders.
-const SHELLS: [(Shell, &str); 3] = [(Shell::Bash, "bash"), (Shell::Zsh, "zsh"), (Shell::Fish, "fish")];
+const SHELLS: [(Shell, &str); 3] =
+    [(Shell::Bash, "bash"), (Shell::Zsh, "zsh"), (Shell::Fish, "fish")];
 
 /// The path of a generated file within its folder, and its content.
 pub type GeneratedFile = (PathBuf, Vec<u8>);
@@ -40,11 +41,16 @@ fn add_pages(command: &Command, name: &str, pages: &mut Vec<GeneratedFile>) -> i
     if name != program {
         named = named.mut_args(|arg| if arg.is_global_set() { arg.hide(true) } else { arg });
     }
-    let man = clap_mangen::Man::new(named).title(name.to_uppercase()).source(format!("V-Stack {RELEASE}"));
+    let man = clap_mangen::Man::new(named)
+        .title(name.to_uppercase())
+        .source(format!("V-Stack {RELEASE}"));
     let mut page = Vec::new();
     man.manual("V-Stack").render(&mut page)?;
     if name != program && has_global_options {
-        page.extend(format!(".SH \"SEE ALSO\"\n\\fB{program}\\fR(1) lists the options of all commands.\n").bytes());
+        page.extend(
+            format!(".SH \"SEE ALSO\"\n\\fB{program}\\fR(1) lists the options of all commands.\n")
+                .bytes(),
+        );
     }
     pages.push((PathBuf::from(format!("{name}.1")), page));
     for sub in command.get_subcommands().filter(|sub| !sub.is_hide_set()) {
@@ -134,10 +140,12 @@ mod tests {
 
     fn command() -> Command {
         let secret = Command::new("secret").hide(true);
-        Command::new("tool")
-            .version("9 (abc 2020-01-01)")
-            .about("A tool")
-            .subcommand(Command::new("do").about("Does").subcommand(Command::new("it").about("It")).subcommand(secret))
+        Command::new("tool").version("9 (abc 2020-01-01)").about("A tool").subcommand(
+            Command::new("do")
+                .about("Does")
+                .subcommand(Command::new("it").about("It"))
+                .subcommand(secret),
+        )
     }
 
     #[test]

@@ -24,7 +24,8 @@ const CODE_COLUMN: usize = 81;
 /// An error message: what, why, and a hint.
 #[must_use]
 pub fn render_failure(failure: &Failure, color: bool) -> String {
-    let (red, dim, bold, end) = if color { ("\x1b[1;31m", "\x1b[2m", "\x1b[1m", "\x1b[0m") } else { ("", "", "", "") };
+    let (red, dim, bold, end) =
+        if color { ("\x1b[1;31m", "\x1b[2m", "\x1b[1m", "\x1b[0m") } else { ("", "", "", "") };
     let what = sanitize(&failure.what);
     let code = format!("[{}]", failure.code);
     let width = "error: ".len() + what.chars().count() + code.len();
@@ -55,7 +56,9 @@ pub fn exit_code(exit: Exit) -> ExitCode {
 /// The first [`Failure`] among an error and its causes, or an internal one that lists them all. None when the reader of our
 /// output has closed the pipe.
 #[must_use]
-pub fn failure_from_chain<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'static)>) -> Option<Failure> {
+pub fn failure_from_chain<'a>(
+    chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
+) -> Option<Failure> {
     let chain: Vec<_> = chain.collect();
     if let Some(failure) = chain.iter().find_map(|error| error.downcast_ref::<Failure>()) {
         return Some(failure.clone());
@@ -64,7 +67,9 @@ pub fn failure_from_chain<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'stat
     if chain.iter().any(|error| error.downcast_ref::<io::Error>().is_some_and(closed)) {
         return None;
     }
-    let full = |error: &io::Error| matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded);
+    let full = |error: &io::Error| {
+        matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+    };
     let code = if chain.iter().any(|error| error.downcast_ref::<io::Error>().is_some_and(full)) {
         ErrorCode::NoSpace
     } else {
@@ -78,7 +83,10 @@ pub fn failure_from_chain<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'stat
 
 /// Prints the error that ended the program, and returns its exit status.
 #[must_use]
-pub fn report_error<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'static)>, color: ColorWhen) -> ExitCode {
+pub fn report_error<'a>(
+    chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
+    color: ColorWhen,
+) -> ExitCode {
     match failure_from_chain(chain) {
         Some(failure) => {
             print_failure(&failure, color);
@@ -100,7 +108,10 @@ pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
 ///
 /// # Errors
 /// The status to exit with at once.
-pub fn parse_suggesting(command: Command, meant: fn(&str) -> Option<&'static str>) -> Result<ArgMatches, ExitCode> {
+pub fn parse_suggesting(
+    command: Command,
+    meant: fn(&str) -> Option<&'static str>,
+) -> Result<ArgMatches, ExitCode> {
     let color = color_from_args(std::env::args_os());
     let choice = match color {
         ColorWhen::Auto => clap::ColorChoice::Auto,
@@ -121,8 +132,9 @@ pub fn parse_suggesting(command: Command, meant: fn(&str) -> Option<&'static str
             let mut failure = usage_failure(&error, &name);
             let is_top_level = failure.hint == Some(format!("see `{name} --help`"));
             if is_top_level
-                && let Some(command) =
-                    error.get(ContextKind::InvalidSubcommand).and_then(|word| meant(&word.to_string()))
+                && let Some(command) = error
+                    .get(ContextKind::InvalidSubcommand)
+                    .and_then(|word| meant(&word.to_string()))
             {
                 failure = Failure::new(failure.code, failure.what).hint(format!("try `{command}`"));
             }
@@ -154,10 +166,14 @@ fn usage_failure(error: &clap::Error, program: &str) -> Failure {
     let what = first.strip_prefix("error: ").unwrap_or(first).trim_end_matches(':');
     let mut failure = Failure::new(ErrorCode::Invalid, what.replace('\'', "`"));
     let mut command = program.to_owned();
-    for line in lines.map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("For more information")) {
+    for line in lines
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !line.starts_with("For more information"))
+    {
         if let Some(usage) = line.strip_prefix("Usage: ") {
-            let is_name =
-                |word: &&str| word.chars().all(|c| c.is_ascii_lowercase() || c == '-') && !word.starts_with('-');
+            let is_name = |word: &&str| {
+                word.chars().all(|c| c.is_ascii_lowercase() || c == '-') && !word.starts_with('-')
+            };
             command = usage.split_whitespace().take_while(is_name).collect::<Vec<_>>().join(" ");
         }
         failure.why.push(line.to_owned());
@@ -191,10 +207,11 @@ mod tests {
 
     #[test]
     fn an_error_has_the_form_of_the_contract() {
-        let failure = Failure::new(ErrorCode::NoQuorum, "no quorum: 1 of 3 voters reachable (need 2)")
-            .because("n1 127.0.0.1:7400  ok (follower, term 7)")
-            .because("two\nlines")
-            .hint("reads still work with --stale; see `vsctl help consistency`");
+        let failure =
+            Failure::new(ErrorCode::NoQuorum, "no quorum: 1 of 3 voters reachable (need 2)")
+                .because("n1 127.0.0.1:7400  ok (follower, term 7)")
+                .because("two\nlines")
+                .hint("reads still work with --stale; see `vsctl help consistency`");
         let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     [VS-E0701]\n  \
                         n1 127.0.0.1:7400  ok (follower, term 7)\n  two\n  lines\n\
                         hint: reads still work with --stale; see `vsctl help consistency`\n";
@@ -204,15 +221,22 @@ mod tests {
     #[test]
     fn hostile_text_stays_on_its_line() {
         let failure =
-            Failure::new(ErrorCode::NotFound, format!("no video `\x1b[2J\n{}`", "x".repeat(90))).because("a\rb");
+            Failure::new(ErrorCode::NotFound, format!("no video `\x1b[2J\n{}`", "x".repeat(90)))
+                .because("a\rb");
         let text = render_failure(&failure, false);
-        assert!(text.lines().count() == 2 && !text.contains('\x1b') && !text.contains('\r'), "{text}");
+        assert!(
+            text.lines().count() == 2 && !text.contains('\x1b') && !text.contains('\r'),
+            "{text}"
+        );
         assert!(text.contains("x`  [VS-E0501]\n"), "{text}");
     }
 
     #[test]
     fn usage_errors_point_to_the_help_of_the_command() {
-        let command = || Command::new("vsctl").subcommand(Command::new("rm").arg(clap::Arg::new("ID").required(true)));
+        let command = || {
+            Command::new("vsctl")
+                .subcommand(Command::new("rm").arg(clap::Arg::new("ID").required(true)))
+        };
         let parse = |args: &[&str]| {
             let error = command().try_get_matches_from(args).expect_err("a usage error");
             usage_failure(&error, "vsctl")

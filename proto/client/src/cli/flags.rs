@@ -58,7 +58,8 @@ pub struct Endpoints(pub Vec<String>);
 /// # Errors
 /// When an item is not a host and a port.
 pub fn endpoints(text: &str) -> Result<Endpoints, String> {
-    let list: Vec<_> = text.split(',').map(str::trim).filter(|addr| !addr.is_empty()).map(str::to_owned).collect();
+    let list: Vec<_> =
+        text.split(',').map(str::trim).filter(|addr| !addr.is_empty()).map(str::to_owned).collect();
     if list.is_empty() {
         return Err("name at least one HOST:PORT".to_owned());
     }
@@ -72,7 +73,9 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
 #[must_use]
 pub fn not_host_port(addr: &str) -> String {
     let with_port = addr.rsplit_once(':').map(|(host, port)| format!("[{host}]:{port}"));
-    let mut meant = with_port.into_iter().chain([format!("[{addr}]:{DEFAULT_PORT}"), format!("{addr}:{DEFAULT_PORT}")]);
+    let mut meant = with_port
+        .into_iter()
+        .chain([format!("[{addr}]:{DEFAULT_PORT}"), format!("{addr}:{DEFAULT_PORT}")]);
     match meant.find(|meant| is_host_port(meant)) {
         Some(meant) => format!("`{addr}` is not HOST:PORT; write `{meant}`"),
         None => format!("`{addr}` is not HOST:PORT, as in 10.0.0.11:{DEFAULT_PORT}"),
@@ -85,7 +88,9 @@ pub fn is_host_port(addr: &str) -> bool {
     let Some((host, port)) = addr.rsplit_once(':') else { return false };
     let host_ok = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
         Some(v6) => v6.parse::<std::net::Ipv6Addr>().is_ok(),
-        None => !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c)),
+        None => {
+            !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
+        }
     };
     host_ok && port.parse::<u16>().is_ok_and(|port| port > 0)
 }
@@ -163,7 +168,8 @@ pub fn with_env_var(arg: clap::Arg, variable: &'static str) -> clap::Arg {
 /// The release, its commit and the date of the commit.
 #[must_use]
 pub fn version() -> &'static str {
-    static VERSION: LazyLock<String> = LazyLock::new(|| format!("{RELEASE} ({} {})", commit(), commit_date()));
+    static VERSION: LazyLock<String> =
+        LazyLock::new(|| format!("{RELEASE} ({} {})", commit(), commit_date()));
     &VERSION
 }
 
@@ -187,7 +193,9 @@ mod tests {
     #[test]
     fn endpoints_are_hosts_and_ports() {
         assert_eq!(endpoints("a:1, [::1]:7400,").map(|list| list.0.len()), Ok(2));
-        for bad in ["", ",", "a", "a:", ":1", "a:0", "a:70000", "http://a:1", "a b:1", "::1:7400", "a:1\n"] {
+        for bad in
+            ["", ",", "a", "a:", ":1", "a:0", "a:70000", "http://a:1", "a b:1", "::1:7400", "a:1\n"]
+        {
             assert!(endpoints(&format!("{bad} x")).is_err() || endpoints(bad).is_err(), "{bad}");
         }
         assert!(positive_duration("0s").is_err());

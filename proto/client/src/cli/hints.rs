@@ -37,8 +37,10 @@ impl HintTarget {
             completed.push(char);
             let (before, after) = text.split_at(at);
             let arguments = after.split(['`', '\n']).next().unwrap_or_default();
-            for (_, flag, value) in
-                self.flags.iter().filter(|(command, flag, _)| lacks(command, flag, before, arguments))
+            for (_, flag, value) in self
+                .flags
+                .iter()
+                .filter(|(command, flag, _)| lacks(command, flag, before, arguments))
             {
                 completed.push_str(format!(" {flag} {value}").trim_end());
             }
@@ -49,12 +51,17 @@ impl HintTarget {
     /// `vsd dev` is suggested only where there is no real library.
     fn how_to_start(&self) -> String {
         let is_local = |addr: &String| {
-            addr.starts_with("localhost:") || addr.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_loopback())
+            addr.starts_with("localhost:")
+                || addr.parse().is_ok_and(|addr: SocketAddr| addr.ip().is_loopback())
         };
         match NodeMarker::listening_at(&self.endpoints) {
             Some(marker) => format!("start your library: `{}`", marker.start),
-            None if !self.endpoints.iter().all(is_local) => "check on that machine: `systemctl status vsd`".to_owned(),
-            None if Path::new(SERVICE_CONFIG).exists() => "start your library: `sudo systemctl start vsd`".to_owned(),
+            None if !self.endpoints.iter().all(is_local) => {
+                "check on that machine: `systemctl status vsd`".to_owned()
+            }
+            None if Path::new(SERVICE_CONFIG).exists() => {
+                "start your library: `sudo systemctl start vsd`".to_owned()
+            }
             None => UNREACHABLE_HINT.to_owned(),
         }
     }
@@ -67,7 +74,9 @@ fn lacks(command: &str, flag: &str, before: &str, arguments: &str) -> bool {
         "--context" => "-C",
         _ => flag,
     };
-    before.strip_suffix(command).is_some_and(|rest| rest.is_empty() || rest.ends_with([' ', '`', '\n']))
+    before
+        .strip_suffix(command)
+        .is_some_and(|rest| rest.is_empty() || rest.ends_with([' ', '`', '\n']))
         && (arguments.is_empty() || arguments.starts_with(' '))
         && !LOCAL_COMMANDS.iter().any(|local| arguments.starts_with(local))
         && !arguments.split(' ').any(|word| word.starts_with(flag) || word.starts_with(short))
@@ -85,10 +94,18 @@ mod tests {
 
     #[test]
     fn commands_get_the_flags_that_they_lack() {
-        let flags = vec![("vsctl", "--endpoint", "a:1".to_owned()), ("vsd serve", "--insecure", String::new())];
+        let flags = vec![
+            ("vsctl", "--endpoint", "a:1".to_owned()),
+            ("vsd serve", "--insecure", String::new()),
+        ];
         let target = HintTarget { flags, endpoints: Vec::new() };
-        assert_eq!(target.complete("`vsctl ls` or `vsd serve`"), "`vsctl --endpoint a:1 ls` or `vsd serve --insecure`");
-        for same in ["vsctl -e b:2 ls", "vsctl help options", "/bin/vsctl ls", "vsctl.mp4", "vsd dev"] {
+        assert_eq!(
+            target.complete("`vsctl ls` or `vsd serve`"),
+            "`vsctl --endpoint a:1 ls` or `vsd serve --insecure`"
+        );
+        for same in
+            ["vsctl -e b:2 ls", "vsctl help options", "/bin/vsctl ls", "vsctl.mp4", "vsd dev"]
+        {
             assert_eq!(target.complete(same), same);
         }
     }

@@ -41,8 +41,10 @@ impl NodeMarker {
     pub(super) fn listening_at(addrs: &[String]) -> Option<Self> {
         let mut files: Vec<_> = fs::read_dir(Self::default_dir()?).ok()?.flatten().collect();
         files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
-        let on_loopback = |addr: &str| addr.replace("0.0.0.0", "127.0.0.1").replace("localhost", "127.0.0.1");
+        let on_loopback =
+            |addr: &str| addr.replace("0.0.0.0", "127.0.0.1").replace("localhost", "127.0.0.1");
         let mut markers = files.iter().rev().filter_map(|file| Self::read(&file.path()));
-        markers.find(|marker| addrs.iter().any(|addr| on_loopback(addr) == on_loopback(&marker.addr)))
+        markers
+            .find(|marker| addrs.iter().any(|addr| on_loopback(addr) == on_loopback(&marker.addr)))
     }
 }

@@ -12,8 +12,8 @@ pub mod secret_output;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};
 pub use exit::{
-    color_from_args, exit_code, failure_from_chain, parse, parse_suggesting, print_failure, render_failure,
-    report_error, shutdown_signal,
+    color_from_args, exit_code, failure_from_chain, parse, parse_suggesting, print_failure,
+    render_failure, report_error, shutdown_signal,
 };
 pub use hints::{HintTarget, complete_hint};
 pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, read_token, resolve_video};

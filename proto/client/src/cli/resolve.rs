@@ -70,7 +70,10 @@ pub async fn resolve_video(
             break;
         }
     }
-    let empty = || Failure::new(ErrorCode::NotFound, "there is no video yet").hint("upload one: `vsctl upload FILE`");
+    let empty = || {
+        Failure::new(ErrorCode::NotFound, "there is no video yet")
+            .hint("upload one: `vsctl upload FILE`")
+    };
     newest.map(|video| video.id).ok_or_else(empty)
 }
 
@@ -97,7 +100,9 @@ pub struct ClientConfig {
 pub fn origin_of(matches: &ArgMatches, id: &str, variable: Option<&str>) -> Option<Origin> {
     match matches.value_source(id)? {
         ValueSource::CommandLine => Some(Origin::Flag(id.replace('_', "-"))),
-        ValueSource::EnvVariable => Some(Origin::Environment(variable.unwrap_or_default().to_owned())),
+        ValueSource::EnvVariable => {
+            Some(Origin::Environment(variable.unwrap_or_default().to_owned()))
+        }
         _ => None,
     }
 }
@@ -116,18 +121,38 @@ impl CommonArgs {
                 config.context(&value)?;
                 Some(Setting { value, origin })
             }
-            None => config.current()?.map(|name| Setting { value: name.to_owned(), origin: Origin::File }),
+            None => config
+                .current()?
+                .map(|name| Setting { value: name.to_owned(), origin: Origin::File }),
         };
         let name = context.as_ref().map(|context| context.value.as_str());
         let endpoint = self.endpoint.clone().map(|list| list.0).zip(origin("endpoint"));
         let stale = Some(self.stale).zip(origin("stale"));
         Ok(ClientConfig {
-            endpoints: config.resolve(endpoint, name, |s| s.endpoints.clone(), vec![local_endpoint()]),
-            timeout: config.resolve(self.timeout.zip(origin("timeout")), name, |s| s.timeout, TIMEOUT),
+            endpoints: config.resolve(
+                endpoint,
+                name,
+                |s| s.endpoints.clone(),
+                vec![local_endpoint()],
+            ),
+            timeout: config.resolve(
+                self.timeout.zip(origin("timeout")),
+                name,
+                |s| s.timeout,
+                TIMEOUT,
+            ),
             stale: config.resolve(stale, name, |s| s.stale, false),
-            color: config.resolve(self.color.zip(origin("color")), name, |s| s.color, ColorWhen::Auto),
+            color: config.resolve(
+                self.color.zip(origin("color")),
+                name,
+                |s| s.color,
+                ColorWhen::Auto,
+            ),
             verbose: self.verbose,
-            given_token: self.token_file.clone().zip(self.token_file.as_deref().map(read_token).transpose()?),
+            given_token: self
+                .token_file
+                .clone()
+                .zip(self.token_file.as_deref().map(read_token).transpose()?),
             context,
             config,
         })
@@ -186,7 +211,8 @@ impl ClientConfig {
     #[must_use]
     pub fn authority(&self) -> Option<Hash> {
         let (token, context) = (self.token(), self.login_context().map(|(_, context)| context));
-        let context = context.filter(|context| token.is_none_or(|token| context.cluster == Some(token.cluster)));
+        let context = context
+            .filter(|context| token.is_none_or(|token| context.cluster == Some(token.cluster)));
         context.and_then(|context| context.authority).or(token.map(|token| token.authority))
     }
 
@@ -199,10 +225,14 @@ impl ClientConfig {
         let endpoints = self.endpoints.value.clone();
         let flag = match (&self.endpoints.origin, &self.context) {
             (Origin::Flag(_), _) => Some(("--endpoint", shell_quote(&endpoints.join(",")))),
-            (_, Some(Setting { value, origin: Origin::Flag(_) })) => Some(("--context", value.clone())),
+            (_, Some(Setting { value, origin: Origin::Flag(_) })) => {
+                Some(("--context", value.clone()))
+            }
             _ => None,
         };
-        let for_both = |(flag, value): (_, String)| ["vsctl", "vsplay"].map(|program| (program, flag, value.clone()));
+        let for_both = |(flag, value): (_, String)| {
+            ["vsctl", "vsplay"].map(|program| (program, flag, value.clone()))
+        };
         HintTarget { flags: flag.into_iter().flat_map(for_both).collect(), endpoints }.install();
     }
 
@@ -230,7 +260,8 @@ pub fn read_token(path: &Path) -> Result<Token, Failure> {
         _ => File::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes)),
     };
     read.map_err(|error| {
-        Failure::new(ErrorCode::Config, format!("cannot read the token file {}", path.display())).because(error)
+        Failure::new(ErrorCode::Config, format!("cannot read the token file {}", path.display()))
+            .because(error)
     })?;
     String::from_utf8_lossy(&bytes)
         .parse()
@@ -254,10 +285,19 @@ mod tests {
     fn the_first_source_with_a_value_wins() {
         let config = Config::parse(Path::new("c.toml"), FILE).expect("valid");
         let stale = |flag, context| config.resolve(flag, context, |s| s.stale, false);
-        assert_eq!(stale(None, Some("a")), Setting { value: false, origin: Origin::Context("a".to_owned()) });
+        assert_eq!(
+            stale(None, Some("a")),
+            Setting { value: false, origin: Origin::Context("a".to_owned()) }
+        );
         assert_eq!(stale(None, Some("b")), Setting { value: true, origin: Origin::File });
         let flag = Origin::Flag("stale".to_owned());
-        assert_eq!(stale(Some((true, flag.clone())), Some("a")), Setting { value: true, origin: flag });
-        assert_eq!(config.resolve(None, Some("a"), |s| s.color, ColorWhen::Auto).origin, Origin::Default);
+        assert_eq!(
+            stale(Some((true, flag.clone())), Some("a")),
+            Setting { value: true, origin: flag }
+        );
+        assert_eq!(
+            config.resolve(None, Some("a"), |s| s.color, ColorWhen::Auto).origin,
+            Origin::Default
+        );
     }
 }

@@ -39,7 +39,8 @@ const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 
 /// Programs replace it where they know of a real library.
-pub(crate) const UNREACHABLE_HINT: &str = "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
+pub(crate) const UNREACHABLE_HINT: &str =
+    "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
 
 static EXPECTED_CLUSTER: OnceLock<AsciiMetadataValue> = OnceLock::new();
 
@@ -74,8 +75,9 @@ impl Interceptor for CallIdInterceptor {
         if let Some(cluster) = EXPECTED_CLUSTER.get() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
-        if let Some(token) =
-            Credentials::current().filter(|_| self.is_encrypted).and_then(|tls| tls.authorization.clone())
+        if let Some(token) = Credentials::current()
+            .filter(|_| self.is_encrypted)
+            .and_then(|tls| tls.authorization.clone())
         {
             request.metadata_mut().as_mut().insert(hyper::header::AUTHORIZATION, token);
         }
@@ -105,13 +107,16 @@ impl Client {
                 (addr, connected)
             }
         };
-        let mut attempts: FuturesUnordered<_> = (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
+        let mut attempts: FuturesUnordered<_> =
+            (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
         let (mut errors, mut distrust) = (Vec::new(), None);
         let first = async {
             while let Some((addr, connected)) = attempts.next().await {
                 match connected {
                     Ok(client) => return Some(client),
-                    Err(why) if why.code == ErrorCode::Untrusted => distrust = Some(why.because(format!("at {addr}"))),
+                    Err(why) if why.code == ErrorCode::Untrusted => {
+                        distrust = Some(why.because(format!("at {addr}")))
+                    }
                     Err(why) => errors.push(format!("{addr}  {why}")),
                 }
             }
@@ -124,10 +129,15 @@ impl Client {
         if let Some(failure) = distrust {
             return Err(failure);
         }
-        let mut failure = Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", endpoints.join(", ")));
+        let mut failure = Failure::new(
+            ErrorCode::Unreachable,
+            format!("cannot reach vsd at {}", endpoints.join(", ")),
+        );
         failure.why = errors;
         if connected.is_err() {
-            failure.why.push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
+            failure
+                .why
+                .push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
         }
         Err(failure.hint(UNREACHABLE_HINT))
     }
@@ -140,12 +150,12 @@ impl Client {
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .http2_keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10));
-        let call_id = CallIdInterceptor { call_id: None, is_encrypted: Credentials::current().is_some() };
+        let call_id =
+            CallIdInterceptor { call_id: None, is_encrypted: Credentials::current().is_some() };
         let connector = Connector::new(HttpConnector::new(), CONNECT_TIMEOUT);
-        let channel = endpoint
-            .connect_with_connector(connector)
-            .await
-            .map_err(|error| distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error))))?;
+        let channel = endpoint.connect_with_connector(connector).await.map_err(|error| {
+            distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error)))
+        })?;
         Ok(Self { channel, addr: addr.to_owned(), call_id })
     }
 
@@ -163,22 +173,26 @@ impl Client {
 
     #[must_use]
     pub fn meta(&self) -> MetaClient<SessionChannel> {
-        MetaClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        MetaClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     #[must_use]
     pub fn upload(&self) -> UploadClient<SessionChannel> {
-        UploadClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        UploadClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     #[must_use]
     pub fn admin(&self) -> AdminClient<SessionChannel> {
-        AdminClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        AdminClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     #[must_use]
     pub fn access(&self) -> AccessClient<SessionChannel> {
-        AccessClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        AccessClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     #[must_use]
@@ -190,7 +204,8 @@ impl Client {
     /// Fault injection into a node of `vsd dev`.
     #[must_use]
     pub fn fault(&self) -> FaultClient<SessionChannel> {
-        FaultClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        FaultClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     /// Fault injection into the processes of a `vsd dev`.
@@ -201,7 +216,8 @@ impl Client {
 
     #[must_use]
     pub fn cluster(&self) -> ClusterClient<SessionChannel> {
-        ClusterClient::with_interceptor(self.channel.clone(), self.call_id).max_decoding_message_size(MESSAGE_BYTES_MAX)
+        ClusterClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 }
 

@@ -123,21 +123,31 @@ impl ChunkClient {
         mut on_progress: impl FnMut(usize, Duration),
     ) -> Result<Bytes, ChunkError> {
         let started = Instant::now();
-        let response = self.send(addr, Method::GET, &chunk_path(asset, hash), None, no_body(), stall).await?;
+        let response =
+            self.send(addr, Method::GET, &chunk_path(asset, hash), None, no_body(), stall).await?;
         match response.status() {
             StatusCode::OK => {}
-            StatusCode::NOT_FOUND => return Err(ChunkError::Absent { addr: addr.to_owned(), hash }),
-            StatusCode::INTERNAL_SERVER_ERROR => return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash }),
+            StatusCode::NOT_FOUND => {
+                return Err(ChunkError::Absent { addr: addr.to_owned(), hash });
+            }
+            StatusCode::INTERNAL_SERVER_ERROR => {
+                return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
+            }
             status => return Err(unavailable(addr, format!("answered {status}"))),
         }
         let first_byte = started.elapsed();
         let on_bytes = |bytes| on_progress(bytes, first_byte);
-        let bytes =
-            read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await.map_err(|error| match error {
+        let bytes = read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await.map_err(
+            |error| match error {
                 BodyError::TooLong => ChunkError::Corrupt { addr: addr.to_owned(), hash },
                 error => unavailable(addr, error.to_string()),
-            })?;
-        if Hash::of(&bytes) == hash { Ok(bytes) } else { Err(ChunkError::Corrupt { addr: addr.to_owned(), hash }) }
+            },
+        )?;
+        if Hash::of(&bytes) == hash {
+            Ok(bytes)
+        } else {
+            Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
+        }
     }
 
     /// Writes a chunk; it is durable on the node when this returns.
@@ -154,7 +164,9 @@ impl ChunkClient {
         deadline: Duration,
     ) -> Result<PutStatus, ChunkError> {
         let body = Either::Left(Full::new(bytes));
-        let response = self.send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline).await?;
+        let response = self
+            .send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline)
+            .await?;
         let status = response.status();
         // a connection is reused only after the whole response was read
         let _ = timeout(deadline, response.into_body().collect()).await;
@@ -180,7 +192,12 @@ impl ChunkClient {
     }
 
     /// A short answer of the node's gateway, if it has one for this path.
-    pub async fn get_from_gateway(&self, addr: &str, path: &str, deadline: Duration) -> Option<Bytes> {
+    pub async fn get_from_gateway(
+        &self,
+        addr: &str,
+        path: &str,
+        deadline: Duration,
+    ) -> Option<Bytes> {
         let response = self
             .send(addr, Method::GET, path, None, no_body(), deadline)
             .await
@@ -213,7 +230,10 @@ impl ChunkClient {
         match timeout(deadline, self.http.request(request)).await {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(error)) => Err(unavailable(addr, root_cause(&error))),
-            Err(_) => Err(unavailable(addr, format!("no answer within {}", vs_core::unit::human_duration(deadline)))),
+            Err(_) => Err(unavailable(
+                addr,
+                format!("no answer within {}", vs_core::unit::human_duration(deadline)),
+            )),
         }
     }
 }
@@ -243,8 +263,13 @@ where
 {
     let whole = async {
         let mut bytes = BytesMut::with_capacity(CHUNK_BYTES_MAX);
-        while let Some(frame) = timeout(stall, body.frame()).await.map_err(|_| BodyError::Stalled)? {
-            let Ok(data) = frame.map_err(|error| BodyError::Broken(error.to_string()))?.into_data() else { continue };
+        while let Some(frame) =
+            timeout(stall, body.frame()).await.map_err(|_| BodyError::Stalled)?
+        {
+            let Ok(data) = frame.map_err(|error| BodyError::Broken(error.to_string()))?.into_data()
+            else {
+                continue;
+            };
             if bytes.len() + data.len() > CHUNK_BYTES_MAX {
                 return Err(BodyError::TooLong);
             }
@@ -294,9 +319,13 @@ mod tests {
         let mut progress = Vec::new();
         let whole = read_body(trickle(3), NEVER, NEVER, |bytes| progress.push(bytes)).await;
         assert_eq!((whole, progress), (Ok(Bytes::from_static(b"xxx")), vec![1, 2, 3]));
-        let endless = read_body(trickle(CHUNK_BYTES_MAX), NEVER, Duration::from_millis(50), |_| {}).await;
+        let endless =
+            read_body(trickle(CHUNK_BYTES_MAX), NEVER, Duration::from_millis(50), |_| {}).await;
         assert_eq!(endless, Err(BodyError::TooSlow));
         let bytes_over_a_slow_link = BODY_TIMEOUT.as_secs() * 1_000_000 / 8;
-        assert!(bytes_over_a_slow_link > 4 * CHUNK_BYTES_MAX as u64, "four chunks come over 1 Mbit/s");
+        assert!(
+            bytes_over_a_slow_link > 4 * CHUNK_BYTES_MAX as u64,
+            "four chunks come over 1 Mbit/s"
+        );
     }
 }

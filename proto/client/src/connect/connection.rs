@@ -51,7 +51,11 @@ pub type NodeStream = Box<dyn Stream>;
 ///
 /// # Errors
 /// When it breaks, or the handshake fails.
-pub async fn open_stream(stream: TcpStream, preface: &[u8], tls: Option<&Credentials>) -> io::Result<NodeStream> {
+pub async fn open_stream(
+    stream: TcpStream,
+    preface: &[u8],
+    tls: Option<&Credentials>,
+) -> io::Result<NodeStream> {
     let mut stream: NodeStream = match LINK_PROXY.get() {
         None => Box::new(stream),
         Some(proxy) => Box::new(Arc::clone(proxy).forward(stream.peer_addr()?, stream)),
@@ -91,7 +95,11 @@ impl hyper::rt::Read for Pooled {
 }
 
 impl hyper::rt::Write for Pooled {
-    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &[u8],
+    ) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.0).poll_write(cx, buf)
     }
 
@@ -153,7 +161,8 @@ impl Service<Uri> for Connector {
                 waited.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))?;
             }
             let (stream, tls) = (connecting.await?.into_inner(), Credentials::current());
-            let opened = tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
+            let opened =
+                tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
             Ok(Pooled(TokioIo::new(opened.map_err(io::Error::from)??)))
         })
     }

@@ -148,7 +148,11 @@ impl FailoverClient {
     ///
     /// # Errors
     /// As for [`query`](Self::query).
-    pub async fn query_long_running<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub async fn query_long_running<
+        Q: Clone,
+        T,
+        F: Future<Output = Result<Response<T>, Status>>,
+    >(
         &self,
         limit: Duration,
         request: Q,
@@ -157,7 +161,11 @@ impl FailoverClient {
         self.call_with_retry(CallOptions::without_node_timeout(limit), request, ask).await
     }
 
-    pub(crate) async fn call_with_retry<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn call_with_retry<
+        Q: Clone,
+        T,
+        F: Future<Output = Result<Response<T>, Status>>,
+    >(
         &self,
         call: CallOptions,
         request: Q,
@@ -168,20 +176,24 @@ impl FailoverClient {
             None => self.client(call.left()).await?,
         };
         let mut retry = RetryState::new(&self.endpoints());
-        let mut failures = CallFailures { is_write: call.call_id.is_some(), ..CallFailures::default() };
+        let mut failures =
+            CallFailures { is_write: call.call_id.is_some(), ..CallFailures::default() };
         loop {
             let others = retry.has_others(client.addr());
             let limit = if others { call.left().min(call.node_timeout) } else { call.left() };
-            let (error, leader) = match timeout(limit, ask(client.with_call_id(call.call_id), request.clone())).await {
-                Ok(Ok(response)) => {
-                    self.remember_client(&client);
-                    return Ok(CallResponse { value: response.into_inner(), client });
-                }
-                Ok(Err(status)) => (failures.refused(&status), leader_from_status(&status)),
-                Err(_) => (failures.timed_out(limit), None),
-            };
+            let (error, leader) =
+                match timeout(limit, ask(client.with_call_id(call.call_id), request.clone())).await
+                {
+                    Ok(Ok(response)) => {
+                        self.remember_client(&client);
+                        return Ok(CallResponse { value: response.into_inner(), client });
+                    }
+                    Ok(Err(status)) => (failures.refused(&status), leader_from_status(&status)),
+                    Err(_) => (failures.timed_out(limit), None),
+                };
             debug!(addr = client.addr(), ?error, "call failed");
-            let mut next = retry.on_failure(client.addr(), error, leader.as_deref(), rand::random());
+            let mut next =
+                retry.on_failure(client.addr(), error, leader.as_deref(), rand::random());
             client = loop {
                 let (addrs, wait) = match next {
                     RetryAction::GiveUp => return Err(failures.last()),
@@ -237,7 +249,9 @@ impl CallFailures {
             code => CallError::Answered(code),
         };
         // a node of the right cluster says more than one of another
-        if error.is_outside_quorum() && (self.no_quorum.is_none() || failure.code == ErrorCode::NoQuorum) {
+        if error.is_outside_quorum()
+            && (self.no_quorum.is_none() || failure.code == ErrorCode::NoQuorum)
+        {
             self.no_quorum = Some(failure.clone());
         }
         self.may_have_applied |= error.may_have_applied();
@@ -246,7 +260,10 @@ impl CallFailures {
     }
 
     fn timed_out(&mut self, waited: Duration) -> CallError {
-        let failure = Failure::new(ErrorCode::Timeout, format!("no answer within {}", human_duration(waited)));
+        let failure = Failure::new(
+            ErrorCode::Timeout,
+            format!("no answer within {}", human_duration(waited)),
+        );
         self.last = Some(failure.hint("allow more time with `--timeout 2min`"));
         self.may_have_applied = true;
         CallError::TimedOut
@@ -260,7 +277,8 @@ impl CallFailures {
     }
 
     fn last(self) -> Failure {
-        let failure = self.last.unwrap_or_else(|| Failure::new(ErrorCode::Timeout, "deadline exceeded"));
+        let failure =
+            self.last.unwrap_or_else(|| Failure::new(ErrorCode::Timeout, "deadline exceeded"));
         // attempts share their id, so a definite answer to the last one holds for all
         let is_unknown = self.is_write && self.may_have_applied && failure.code.is_retryable();
         with_unknown_outcome(failure, is_unknown)

@@ -27,7 +27,12 @@ pub async fn watch_cluster(
 ) {
     let mut last: Option<String> = None;
     loop {
-        let ended = match Client::connect(&rotate_past(cluster.endpoints(), last.as_deref()), CONNECT_TIMEOUT).await {
+        let ended = match Client::connect(
+            &rotate_past(cluster.endpoints(), last.as_deref()),
+            CONNECT_TIMEOUT,
+        )
+        .await
+        {
             Ok(client) => {
                 last = Some(client.addr().to_owned());
                 stream(&client, &mut on_state).await
@@ -51,7 +56,8 @@ async fn stream(
     client: &Client,
     on_state: &mut impl FnMut(Result<ClusterState, Failure>) -> ControlFlow<()>,
 ) -> ControlFlow<(), Failure> {
-    let mut states = match call(IDLE_TIMEOUT, client.cluster().watch(ClusterWatchRequest {})).await {
+    let mut states = match call(IDLE_TIMEOUT, client.cluster().watch(ClusterWatchRequest {})).await
+    {
         Ok(states) => states,
         Err(failure) => return ControlFlow::Continue(failure),
     };

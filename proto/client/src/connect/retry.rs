@@ -62,7 +62,9 @@ impl CallError {
     pub fn is_transient(self) -> bool {
         use vs_core::error::ErrorCode::{Busy, Limited, NoQuorum, NotLeader, Timeout, Unreachable};
         match self {
-            Self::Answered(code) => matches!(code, NoQuorum | NotLeader | Busy | Limited | Unreachable | Timeout),
+            Self::Answered(code) => {
+                matches!(code, NoQuorum | NotLeader | Busy | Limited | Unreachable | Timeout)
+            }
             Self::Disconnected | Self::TimedOut => true,
         }
     }
@@ -83,7 +85,8 @@ impl CallError {
 impl RetryState {
     #[must_use]
     pub fn new(addrs: &[String]) -> Self {
-        let endpoints = addrs.iter().map(|addr| Endpoint { addr: addr.clone(), last_error: None }).collect();
+        let endpoints =
+            addrs.iter().map(|addr| Endpoint { addr: addr.clone(), last_error: None }).collect();
         Self { endpoints, waits: 0, has_connected: false }
     }
 
@@ -94,7 +97,13 @@ impl RetryState {
     }
 
     /// After a call to `addr` failed. `leader` is the address in the answer, if any; `jitter` is random, from 0 to 1.
-    pub fn on_failure(&mut self, addr: &str, error: CallError, leader: Option<&str>, jitter: f64) -> RetryAction {
+    pub fn on_failure(
+        &mut self,
+        addr: &str,
+        error: CallError,
+        leader: Option<&str>,
+        jitter: f64,
+    ) -> RetryAction {
         self.has_connected = true;
         let earlier = self.endpoint(addr).last_error.replace(error);
         if !error.is_transient() && !error.is_outside_quorum() {
@@ -127,10 +136,13 @@ impl RetryState {
             return RetryAction::AnyNode { addrs, wait: Duration::ZERO };
         }
         let no_quorum = |error: Option<CallError>| error.is_some_and(CallError::is_outside_quorum);
-        let is_unreachable =
-            |error: Option<CallError>| matches!(error, Some(CallError::Disconnected | CallError::TimedOut));
+        let is_unreachable = |error: Option<CallError>| {
+            matches!(error, Some(CallError::Disconnected | CallError::TimedOut))
+        };
         let mut errors = self.endpoints.iter().map(|endpoint| endpoint.last_error);
-        if errors.clone().any(no_quorum) && errors.all(|error| no_quorum(error) || is_unreachable(error)) {
+        if errors.clone().any(no_quorum)
+            && errors.all(|error| no_quorum(error) || is_unreachable(error))
+        {
             return RetryAction::NoQuorum;
         }
         self.endpoints.iter_mut().for_each(|endpoint| endpoint.last_error = None);
@@ -146,10 +158,11 @@ impl RetryState {
     }
 
     fn endpoint(&mut self, addr: &str) -> &mut Endpoint {
-        let at = self.endpoints.iter().position(|endpoint| endpoint.addr == addr).unwrap_or_else(|| {
-            self.endpoints.push(Endpoint { addr: addr.to_owned(), last_error: None });
-            self.endpoints.len() - 1
-        });
+        let at =
+            self.endpoints.iter().position(|endpoint| endpoint.addr == addr).unwrap_or_else(|| {
+                self.endpoints.push(Endpoint { addr: addr.to_owned(), last_error: None });
+                self.endpoints.len() - 1
+            });
         &mut self.endpoints[at]
     }
 }
@@ -182,7 +195,11 @@ mod tests {
         assert_eq!(retry.on_failure("c", BUSY, None, 1.0), same(100));
         assert_eq!(retry.on_failure("c", BUSY, None, 1.0), any(&["b"], 0));
         assert_eq!(retry.on_unreachable(&["b".to_owned()], 0.0), any(&["a", "b", "c"], 100));
-        assert_eq!(retry.on_failure("a", BUSY, None, 0.0), same(200), "a round later it is asked twice again");
+        assert_eq!(
+            retry.on_failure("a", BUSY, None, 0.0),
+            same(200),
+            "a round later it is asked twice again"
+        );
     }
 
     #[test]
@@ -191,11 +208,16 @@ mod tests {
         let mut waits = Vec::new();
         for _ in 0..10 {
             match retry.on_failure("a", BUSY, None, 1.0) {
-                RetryAction::SameNode { wait } | RetryAction::AnyNode { wait, .. } => waits.push(wait),
+                RetryAction::SameNode { wait } | RetryAction::AnyNode { wait, .. } => {
+                    waits.push(wait)
+                }
                 ended => panic!("{ended:?}"),
             }
         }
-        assert!(waits.windows(2).all(|pair| pair[1] == (pair[0] * 2).min(BACKOFF_MAX)), "{waits:?}");
+        assert!(
+            waits.windows(2).all(|pair| pair[1] == (pair[0] * 2).min(BACKOFF_MAX)),
+            "{waits:?}"
+        );
         assert_eq!(waits.last(), Some(&BACKOFF_MAX));
     }
 
@@ -209,14 +231,20 @@ mod tests {
             any(&["b", "c"], 0),
             "silence is not waited for twice"
         );
-        assert!(matches!(retry.on_failure("b", not_leader, Some("d"), 0.5), RetryAction::SameNode { .. }));
+        assert!(matches!(
+            retry.on_failure("b", not_leader, Some("d"), 0.5),
+            RetryAction::SameNode { .. }
+        ));
     }
 
     #[test]
     fn no_quorum_everywhere_ends_it_and_a_majority_that_may_be_there_does_not() {
         let mut minority = retry();
         assert_eq!(minority.on_failure("a", NO_QUORUM, None, 0.5), any(&["b", "c"], 0));
-        assert_eq!(minority.on_unreachable(&["b".to_owned(), "c".to_owned()], 0.5), RetryAction::NoQuorum);
+        assert_eq!(
+            minority.on_unreachable(&["b".to_owned(), "c".to_owned()], 0.5),
+            RetryAction::NoQuorum
+        );
         let mut alone = RetryState::new(&["a".to_owned()]);
         assert_eq!(alone.on_failure("a", NO_QUORUM, None, 0.5), RetryAction::NoQuorum);
         let mut electing = retry();
@@ -233,13 +261,17 @@ mod tests {
     fn permanent_errors_and_unreachable_clusters_are_not_retried() {
         for &code in ErrorCode::ALL {
             let next = retry().on_failure("a", CallError::Answered(code), None, 0.5);
-            let is_retried = CallError::Answered(code).is_transient() || code == ErrorCode::OtherCluster;
+            let is_retried =
+                CallError::Answered(code).is_transient() || code == ErrorCode::OtherCluster;
             assert_eq!(next == RetryAction::GiveUp, !is_retried, "{code}");
         }
         assert_eq!(
             retry().on_failure("a", CallError::Answered(ErrorCode::WrongOffset), None, 0.5),
             RetryAction::GiveUp
         );
-        assert_eq!(retry().on_unreachable(&["a", "b", "c"].map(str::to_owned), 0.5), RetryAction::GiveUp);
+        assert_eq!(
+            retry().on_unreachable(&["a", "b", "c"].map(str::to_owned), 0.5),
+            RetryAction::GiveUp
+        );
     }
 }

@@ -72,7 +72,11 @@ impl ClientSession {
     ///
     /// # Errors
     /// As for [`mutate`](Self::mutate).
-    pub async fn mutate_long_running<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub async fn mutate_long_running<
+        Q: Clone,
+        T,
+        F: Future<Output = Result<Response<T>, Status>>,
+    >(
         &self,
         limit: Duration,
         request: Q,
@@ -100,7 +104,8 @@ impl ClientSession {
 
     async fn open(&self, call: CallOptions) -> Result<u64, Failure> {
         let request = v1::OpenClientRequest { client: self.id.to_string() };
-        let open = |client: Client, request| async move { client.meta().open_client(request).await };
+        let open =
+            |client: Client, request| async move { client.meta().open_client(request).await };
         let seq = self.cluster.call_with_retry(call, request, open).await?.value.seq;
         debug!(client = %self.id, "session open");
         Ok(seq)
@@ -112,7 +117,8 @@ impl ClientSession {
             return;
         }
         let request = v1::CloseClientRequest { client: self.id.to_string() };
-        let close = |client: Client, request| async move { client.meta().close_client(request).await };
+        let close =
+            |client: Client, request| async move { client.meta().close_client(request).await };
         if let Err(failure) = self.cluster.query(CLOSE_TIMEOUT, request, close).await {
             debug!(what = failure.what, "cannot close the session; it will expire");
         }

@@ -53,27 +53,38 @@ pub struct Credentials {
 impl Credentials {
     #[must_use]
     pub fn of_client(authority: Hash, token: Option<&Token>) -> Self {
-        let mut authorization =
-            token.and_then(|token| HeaderValue::try_from(format!("Bearer {}", token.reveal())).ok());
+        let mut authorization = token
+            .and_then(|token| HeaderValue::try_from(format!("Bearer {}", token.reveal())).ok());
         authorization.iter_mut().for_each(|value| value.set_sensitive(true));
         Self {
             authorization,
-            ..Self::new(Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: true }), None)
+            ..Self::new(
+                Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: true }),
+                None,
+            )
         }
     }
 
     /// Nodes ignore the dates of certificates: a wrong clock must not split a cluster (TIME-1).
     #[must_use]
     pub fn of_node(authority: Hash, certificate: Option<Arc<CertifiedKey>>) -> Self {
-        Self::new(Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: false }), certificate)
+        Self::new(
+            Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: false }),
+            certificate,
+        )
     }
 
     fn new(verifier: Arc<PinnedAuthority>, certificate: Option<Arc<CertifiedKey>>) -> Self {
-        let builder =
-            ClientConfig::builder_with_provider(PROVIDER.clone()).with_protocol_versions(&[&rustls::version::TLS13]);
-        let builder = builder.expect("ring has TLS 1.3").dangerous().with_custom_certificate_verifier(verifier);
+        let builder = ClientConfig::builder_with_provider(PROVIDER.clone())
+            .with_protocol_versions(&[&rustls::version::TLS13]);
+        let builder = builder
+            .expect("ring has TLS 1.3")
+            .dangerous()
+            .with_custom_certificate_verifier(verifier);
         let mut config = match certificate {
-            Some(certificate) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(certificate))),
+            Some(certificate) => {
+                builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(certificate)))
+            }
             None => builder.with_no_client_auth(),
         };
         // all nodes have one name, and none knows the sessions of another
@@ -94,11 +105,19 @@ impl Credentials {
 
     /// # Errors
     /// When the handshake fails. [`distrust_in`] tells whether that is for the server's certificate.
-    pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(&self, stream: S) -> io::Result<TlsStream<S>> {
+    pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
+        &self,
+        stream: S,
+    ) -> io::Result<TlsStream<S>> {
         let name = ServerName::try_from(CLUSTER_NAME).expect("it is a DNS name");
-        Box::pin(TlsConnector::from(self.config.clone()).connect(name, stream)).await.map_err(|error| {
-            error.get_ref().and_then(|cause| explain(cause.downcast_ref()?)).map_or(error, io::Error::other)
-        })
+        Box::pin(TlsConnector::from(self.config.clone()).connect(name, stream)).await.map_err(
+            |error| {
+                error
+                    .get_ref()
+                    .and_then(|cause| explain(cause.downcast_ref()?))
+                    .map_or(error, io::Error::other)
+            },
+        )
     }
 }
 
@@ -108,7 +127,9 @@ impl Credentials {
 /// When there is no node that speaks TLS.
 pub async fn offered_authority(addr: &str) -> Result<Hash, Failure> {
     let verifier = Arc::new(PinnedAuthority { hash: OnceLock::new(), checks_dates: true });
-    let connected = async { Credentials::new(verifier.clone(), None).connect(TcpStream::connect(addr).await?).await };
+    let connected = async {
+        Credentials::new(verifier.clone(), None).connect(TcpStream::connect(addr).await?).await
+    };
     let unreachable = Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {addr}"));
     match connected.await {
         Ok(_) => verifier.hash.get().copied().ok_or(unreachable),
@@ -181,11 +202,14 @@ impl ServerCertVerifier for PinnedAuthority {
         _: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        let authority = chain.last().filter(|last| *self.hash.get_or_init(|| Hash::of(last)) == Hash::of(last));
+        let authority =
+            chain.last().filter(|last| *self.hash.get_or_init(|| Hash::of(last)) == Hash::of(last));
         let mut roots = RootCertStore::empty();
         roots.add(authority.ok_or(CertificateError::UnknownIssuer)?.clone())?;
-        let (node, algorithms) = (ParsedCertificate::try_from(node)?, PROVIDER.signature_verification_algorithms.all);
-        let verify = |at| verify_server_cert_signed_by_trust_anchor(&node, &roots, &[], at, algorithms);
+        let (node, algorithms) =
+            (ParsedCertificate::try_from(node)?, PROVIDER.signature_verification_algorithms.all);
+        let verify =
+            |at| verify_server_cert_signed_by_trust_anchor(&node, &roots, &[], at, algorithms);
         if self.checks_dates { verify(now) } else { ignoring_dates(now, verify) }
             .map(|()| ServerCertVerified::assertion())
     }

@@ -74,7 +74,8 @@ impl Filter {
     fn add(&mut self, part: &str) -> Result<(), Failure> {
         let (key, op, value) = split(part).ok_or_else(|| invalid(part, "it has no operator"))?;
         if key == "tag" && op == CompareOp::Is {
-            let (name, value) = value.split_once('=').map_or((value, None), |(name, value)| (name, Some(value)));
+            let (name, value) =
+                value.split_once('=').map_or((value, None), |(name, value)| (name, Some(value)));
             self.tags.push((name.to_owned(), value.map(str::to_owned)));
             return Ok(());
         }
@@ -108,19 +109,24 @@ impl Filter {
 
     /// The statuses to ask the server for. Empty without a condition on the status, which means all but trashed.
     fn statuses(&self) -> Vec<i32> {
-        let mut on_status = self.conditions.iter().filter(|condition| condition.key == "status").peekable();
+        let mut on_status =
+            self.conditions.iter().filter(|condition| condition.key == "status").peekable();
         if on_status.peek().is_none() {
             return Vec::new();
         }
-        let is_trashed = |c: &Condition| c.op == CompareOp::Is && c.operand == Operand::Text("trashed".to_owned());
+        let is_trashed = |c: &Condition| {
+            c.op == CompareOp::Is && c.operand == Operand::Text("trashed".to_owned())
+        };
         let with_trash = on_status.clone().any(is_trashed);
         let conditions: Vec<_> = on_status.collect();
         let allows = |name: &str| conditions.iter().all(|condition| condition.holds(&name.into()));
         let holds = |status: &VideoStatus| {
             allows(status.name()) || (*status == VideoStatus::Ready && allows(v1::Video::DAMAGED))
         };
-        let statuses =
-            STATUSES.into_iter().filter(|status| with_trash || *status != VideoStatus::Trashed).filter(holds);
+        let statuses = STATUSES
+            .into_iter()
+            .filter(|status| with_trash || *status != VideoStatus::Trashed)
+            .filter(holds);
         statuses.map(Into::into).collect()
     }
 
@@ -128,11 +134,16 @@ impl Filter {
     fn words(&self) -> Vec<String> {
         let of_title = self.conditions.iter().filter_map(|condition| {
             match (condition.key.as_str(), condition.op, &condition.operand) {
-                ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => Some(text.clone()),
+                ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => {
+                    Some(text.clone())
+                }
                 _ => None,
             }
         });
-        let of_tags = self.tags.iter().map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
+        let of_tags = self
+            .tags
+            .iter()
+            .map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
         self.words.iter().cloned().chain(of_title).chain(of_tags).collect()
     }
 
@@ -141,7 +152,8 @@ impl Filter {
         let holds = |condition: &Condition| condition.holds(&row[condition.key.as_str()]);
         let tagged = |(key, value): &(String, Option<String>)| {
             video.tags.iter().any(|tag| {
-                is_same_text(&tag.key, key) && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
+                is_same_text(&tag.key, key)
+                    && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
             })
         };
         self.conditions.iter().all(holds) && self.tags.iter().all(tagged) && self.has_words(video)
@@ -149,7 +161,10 @@ impl Filter {
 
     /// Also requires each of these words, in any case, in the title, the description, a tag or the name of the file.
     pub fn with_words(self, words: &[String]) -> Self {
-        Self { words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(), ..self }
+        Self {
+            words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(),
+            ..self
+        }
     }
 
     fn has_words(&self, video: &v1::Video) -> bool {
@@ -199,7 +214,9 @@ fn parse_operand(key: &str, value: &str) -> Result<Operand, String> {
         "duration_ms" | "missing_ms" => match number {
             Ok(ms) => Ok(Operand::Number(ms)),
             Err(_) => parse_duration(value)
-                .map(|duration| Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)))
+                .map(|duration| {
+                    Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
+                })
                 .map_err(|error| error.to_string()),
         },
         "logical_bytes" | "physical_bytes" => {
@@ -214,9 +231,9 @@ fn parse_operand(key: &str, value: &str) -> Result<Operand, String> {
 fn time(value: &str) -> Result<String, String> {
     let moment = if value.contains('T') { value.to_owned() } else { format!("{value}T00:00:00Z") };
     let parsed: Result<jiff::Timestamp, _> = moment.parse();
-    parsed
-        .map(|at| at.to_string().trim_end_matches('Z').to_owned())
-        .map_err(|_| format!("`{value}` is not a day like 2026-11-21 nor a time like 2026-11-21T08:00:00Z"))
+    parsed.map(|at| at.to_string().trim_end_matches('Z').to_owned()).map_err(|_| {
+        format!("`{value}` is not a day like 2026-11-21 nor a time like 2026-11-21T08:00:00Z")
+    })
 }
 
 fn invalid(part: &str, why: &str) -> Failure {
@@ -247,7 +264,9 @@ impl Sort {
     pub fn apply(&self, rows: &mut [Value]) {
         let by_key = |a: &Value, b: &Value| {
             let order = match self.key.as_str() {
-                "created_at" | "last_viewed_at" => time_ms(a, &self.key).cmp(&time_ms(b, &self.key)),
+                "created_at" | "last_viewed_at" => {
+                    time_ms(a, &self.key).cmp(&time_ms(b, &self.key))
+                }
                 key => compare(&a[key], &b[key]),
             };
             if self.descending { order.reverse() } else { order }
@@ -308,15 +327,23 @@ mod tests {
         ] {
             assert!(matches(filter, &video), "{filter}");
         }
-        for filter in ["status=failed", "views>1001", "views<1001", "title~x", "tag=other", "tag=genre=long"] {
+        for filter in
+            ["status=failed", "views>1001", "views<1001", "title~x", "tag=other", "tag=genre=long"]
+        {
             assert!(!matches(filter, &video), "{filter}");
         }
     }
 
     #[test]
     fn rejects_invalid_filters() {
-        for filter in ["views", "views>many", "colour=red", "status=good", "created_at>soon", "=x", "tag>a"] {
-            assert_eq!(Filter::parse(filter).expect_err("invalid").code, ErrorCode::Invalid, "{filter}");
+        for filter in
+            ["views", "views>many", "colour=red", "status=good", "created_at>soon", "=x", "tag>a"]
+        {
+            assert_eq!(
+                Filter::parse(filter).expect_err("invalid").code,
+                ErrorCode::Invalid,
+                "{filter}"
+            );
         }
         assert_eq!(Sort::parse("-colour").expect_err("invalid").code, ErrorCode::Invalid);
     }
@@ -333,7 +360,9 @@ mod tests {
     fn sorts_both_ways_by_value_type() {
         let items = || -> Vec<Value> {
             let videos = [("b", 20, 3_000), ("A", 100, 3_500), ("c", 3, 1_000)];
-            videos.map(|(title, views, at)| row(&video(title, VideoStatus::Ready, views, at))).to_vec()
+            videos
+                .map(|(title, views, at)| row(&video(title, VideoStatus::Ready, views, at)))
+                .to_vec()
         };
         let sorted = |by: &str| -> String {
             let mut items = items();

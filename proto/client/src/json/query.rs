@@ -87,8 +87,11 @@ impl Query {
         let mut limit = u32::try_from(self.limit.saturating_add(at.skip).saturating_add(1)).ok();
         loop {
             let page =
-                list(self.filter.request(limit.take().unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX), at.token.clone()))
-                    .await?;
+                list(self.filter.request(
+                    limit.take().unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX),
+                    at.token.clone(),
+                ))
+                .await?;
             age_ms = age_ms.max(page.age_ms);
             for (no, item) in self.matching(&page.items).filter(|(no, _)| *no >= at.skip) {
                 if items.len() == self.limit {
@@ -105,7 +108,10 @@ impl Query {
     }
 
     /// The rows to list, each with its position on the page.
-    fn matching<'a>(&'a self, videos: &'a [v1::Video]) -> impl Iterator<Item = (usize, Value)> + 'a {
+    fn matching<'a>(
+        &'a self,
+        videos: &'a [v1::Video],
+    ) -> impl Iterator<Item = (usize, Value)> + 'a {
         let rows = videos.iter().enumerate().map(move |(no, video)| (no, video, row(video)));
         rows.filter(|(_, video, row)| self.filter.matches(video, row)).map(|(no, _, row)| (no, row))
     }
@@ -117,7 +123,8 @@ pub fn row(video: &v1::Video) -> Value {
 
 impl PageToken {
     pub fn parse(text: &str) -> Result<Self, Failure> {
-        let split = text.split_once('.').and_then(|(skip, token)| Some((skip.parse().ok()?, token)));
+        let split =
+            text.split_once('.').and_then(|(skip, token)| Some((skip.parse().ok()?, token)));
         let (skip, token) = split.ok_or_else(|| {
             Failure::new(ErrorCode::Invalid, format!("`{text}` is not a page token"))
                 .hint("use `next` of the previous page: `vsctl ls --json`")

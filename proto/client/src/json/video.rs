@@ -11,8 +11,13 @@ pub fn status_names() -> impl Iterator<Item = &'static str> {
     STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED])
 }
 
-pub const STATUSES: [VideoStatus; 5] =
-    [VideoStatus::Uploading, VideoStatus::Processing, VideoStatus::Ready, VideoStatus::Failed, VideoStatus::Trashed];
+pub const STATUSES: [VideoStatus; 5] = [
+    VideoStatus::Uploading,
+    VideoStatus::Processing,
+    VideoStatus::Ready,
+    VideoStatus::Failed,
+    VideoStatus::Trashed,
+];
 
 row! {
     /// What `ls` and `show` both tell of a video.
@@ -143,8 +148,14 @@ impl Default for MediaNumbers {
 macro_rules! media_numbers {
     ($media:expr) => {
         match $media.kind.as_str() {
-            "video" => MediaNumbers::Video { width: $media.width, height: $media.height, fps_milli: $media.fps_milli },
-            "audio" => MediaNumbers::Audio { sample_rate: $media.sample_rate, channels: $media.channels },
+            "video" => MediaNumbers::Video {
+                width: $media.width,
+                height: $media.height,
+                fps_milli: $media.fps_milli,
+            },
+            "audio" => {
+                MediaNumbers::Audio { sample_rate: $media.sample_rate, channels: $media.channels }
+            }
             _ => MediaNumbers::Other {},
         }
     };

@@ -45,7 +45,12 @@ struct NetworkSource<'a, A> {
 }
 
 impl<A: Fn(NodeId) -> Option<String> + Send + Sync> ChunkSource for NetworkSource<'_, A> {
-    async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
+    async fn get(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> Result<Bytes, FetchError> {
         let Some(addr) = (self.addr_of)(node) else {
             return Err(FetchError::Unavailable(format!("{node}: no longer in the cluster")));
         };
@@ -58,7 +63,10 @@ impl<A: Fn(NodeId) -> Option<String> + Send + Sync> ChunkSource for NetworkSourc
         }
     }
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         spawn_blocking(work).await.ok()
     }
 }
@@ -79,7 +87,9 @@ pub async fn fetch_chunk(
         match error {
             ChunkError::Absent { .. } => FetchError::Absent(text),
             ChunkError::Corrupt { .. } => FetchError::Corrupt(text),
-            ChunkError::Full { .. } | ChunkError::Unavailable { .. } => FetchError::Unavailable(text),
+            ChunkError::Full { .. } | ChunkError::Unavailable { .. } => {
+                FetchError::Unavailable(text)
+            }
         }
     })
 }

@@ -40,7 +40,11 @@ pub struct VideoReader {
 impl VideoReader {
     #[must_use]
     pub fn new(manifest: VideoManifest, stale: bool) -> Self {
-        Self { manifest: Mutex::new(Arc::new(manifest)), stale, loading: tokio::sync::Mutex::new(()) }
+        Self {
+            manifest: Mutex::new(Arc::new(manifest)),
+            stale,
+            loading: tokio::sync::Mutex::new(()),
+        }
     }
 
     /// The newest known manifest.
@@ -56,10 +60,12 @@ impl VideoReader {
     pub async fn part(&self, track: &str, no: u32) -> Result<Part, Failure> {
         let manifest = self.manifest();
         match part(&manifest, track, no).await {
-            Err(failure) if failure.code == ErrorCode::NotFound => match self.newer_than(&manifest).await {
-                Some(newer) => part(&newer, track, no).await,
-                None => Err(failure),
-            },
+            Err(failure) if failure.code == ErrorCode::NotFound => {
+                match self.newer_than(&manifest).await {
+                    Some(newer) => part(&newer, track, no).await,
+                    None => Err(failure),
+                }
+            }
             read => read,
         }
     }
@@ -68,7 +74,12 @@ impl VideoReader {
     ///
     /// # Errors
     /// As for [`VideoManifest::chunk`].
-    pub async fn chunk(&self, chunks: &ChunkClient, of: &Part, chunk: &ChunkRef) -> Result<Bytes, Failure> {
+    pub async fn chunk(
+        &self,
+        chunks: &ChunkClient,
+        of: &Part,
+        chunk: &ChunkRef,
+    ) -> Result<Bytes, Failure> {
         let manifest = self.manifest();
         let failure = match manifest.chunk(chunks, of, chunk).await {
             Err(failure) => failure,
@@ -83,7 +94,9 @@ impl VideoReader {
             };
         }
         match part(newest, &of.track, of.index).await {
-            Ok(renewed) if renewed.segments == of.segments => newest.chunk(chunks, &renewed, chunk).await,
+            Ok(renewed) if renewed.segments == of.segments => {
+                newest.chunk(chunks, &renewed, chunk).await
+            }
             _ => Err(failure),
         }
     }
@@ -115,7 +128,8 @@ impl VideoReader {
     /// Replaces the manifest, unless the loaded one is older or of other bytes.
     fn replace_if_newer(&self, loaded: VideoManifest) -> Option<Arc<VideoManifest>> {
         let mut current = self.manifest.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_older = loaded.version < current.version || newest_epoch(&loaded) < newest_epoch(&current);
+        let is_older =
+            loaded.version < current.version || newest_epoch(&loaded) < newest_epoch(&current);
         if is_older || !has_same_bytes(&loaded, &current) {
             return None;
         }
@@ -125,14 +139,16 @@ impl VideoReader {
 }
 
 async fn part(manifest: &VideoManifest, track: &str, no: u32) -> Result<Part, Failure> {
-    let found =
-        manifest.track(track).ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{track}`")))?;
+    let found = manifest
+        .track(track)
+        .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{track}`")))?;
     manifest.part(found, no).await
 }
 
 /// Whether the manifest has this very part, and not one of another version.
 fn has_part(manifest: &VideoManifest, part: &Part) -> bool {
-    let named = |track: &Track| track.parts.get(usize::try_from(part.index).ok()?).map(|named| named.hash);
+    let named =
+        |track: &Track| track.parts.get(usize::try_from(part.index).ok()?).map(|named| named.hash);
     manifest.track(&part.track).and_then(named) == Some(part.encode().1)
 }
 
@@ -142,9 +158,15 @@ fn newest_epoch(manifest: &VideoManifest) -> Option<Epoch> {
 
 /// Whether chunks may be on other nodes.
 fn placement_differs(a: &VideoManifest, b: &VideoManifest) -> bool {
-    let epochs = |manifest: &VideoManifest| manifest.layouts.iter().map(|layout| layout.epoch).collect::<Vec<_>>();
+    let epochs = |manifest: &VideoManifest| {
+        manifest.layouts.iter().map(|layout| layout.epoch).collect::<Vec<_>>()
+    };
     let addrs = |manifest: &VideoManifest| {
-        manifest.nodes.iter().map(|(id, node)| (*id, node.addr.clone())).collect::<HashMap<NodeId, String>>()
+        manifest
+            .nodes
+            .iter()
+            .map(|(id, node)| (*id, node.addr.clone()))
+            .collect::<HashMap<NodeId, String>>()
     };
     a.version != b.version || epochs(a) != epochs(b) || addrs(a) != addrs(b)
 }
@@ -153,9 +175,15 @@ fn placement_differs(a: &VideoManifest, b: &VideoManifest) -> bool {
 fn has_same_bytes(a: &VideoManifest, b: &VideoManifest) -> bool {
     let shape = |part: &PartRef| (part.first_segment, part.segments);
     let same = |a: &Track, b: &Track| {
-        a.sha256 == b.sha256 && a.bytes == b.bytes && a.parts.iter().map(shape).eq(b.parts.iter().map(shape))
+        a.sha256 == b.sha256
+            && a.bytes == b.bytes
+            && a.parts.iter().map(shape).eq(b.parts.iter().map(shape))
     };
     // subtitles and posters are one segment, so no reader mixes two of them
-    let mut long = b.tracks.iter().filter(|track| !matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
-    a.asset == b.asset && long.all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
+    let mut long = b
+        .tracks
+        .iter()
+        .filter(|track| !matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+    a.asset == b.asset
+        && long.all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
 }

@@ -57,7 +57,12 @@ impl VideoManifest {
     ///
     /// # Errors
     /// As for [`load_from`](Self::load_from).
-    pub async fn load(client: &Client, name: &str, stale: bool, deadline: Duration) -> Result<Self, Failure> {
+    pub async fn load(
+        client: &Client,
+        name: &str,
+        stale: bool,
+        deadline: Duration,
+    ) -> Result<Self, Failure> {
         Self::load_from(&FailoverClient::single_node(client.clone()), name, stale, deadline).await
     }
 
@@ -71,12 +76,16 @@ impl VideoManifest {
         stale: bool,
         deadline: Duration,
     ) -> Result<Self, Failure> {
-        let consistency = if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
-        let request = v1::GetManifestRequest { video: name.to_owned(), consistency: consistency.into() };
-        let ask = |client: Client, request| async move { client.meta().get_manifest(request).await };
+        let consistency =
+            if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
+        let request =
+            v1::GetManifestRequest { video: name.to_owned(), consistency: consistency.into() };
+        let ask =
+            |client: Client, request| async move { client.meta().get_manifest(request).await };
         let manifest = cluster.query(deadline, request, ask).await?.value;
         let invalid = |error: vs_wire::InvalidMessage| invalid_manifest(&error.to_string());
-        let video = manifest.video.ok_or_else(|| invalid_manifest("a manifest without its video"))?;
+        let video =
+            manifest.video.ok_or_else(|| invalid_manifest("a manifest without its video"))?;
         let tracks = manifest
             .tracks
             .into_iter()
@@ -84,7 +93,12 @@ impl VideoManifest {
             .map(Track::try_from)
             .collect::<Result<_, _>>()
             .map_err(invalid)?;
-        let layouts = manifest.layouts.into_iter().map(Layout::try_from).collect::<Result<_, _>>().map_err(invalid)?;
+        let layouts = manifest
+            .layouts
+            .into_iter()
+            .map(Layout::try_from)
+            .collect::<Result<_, _>>()
+            .map_err(invalid)?;
         Ok(Self {
             id: video.id.parse().map_err(|_| invalid_manifest("a video without an id"))?,
             video,
@@ -118,7 +132,8 @@ impl VideoManifest {
     /// The server's; `Integrity` when the answer is not that part.
     pub async fn part(&self, track: &Track, no: u32) -> Result<Part, Failure> {
         let named = usize::try_from(no).ok().and_then(|no| track.parts.get(no));
-        let PartRef { hash, .. } = *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
+        let PartRef { hash, .. } =
+            *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
         let request = v1::GetPartRequest {
             asset: self.asset.0,
             version: self.version.0,
@@ -129,12 +144,18 @@ impl VideoManifest {
         let ask = |client: Client, request| async move { client.meta().get_part(request).await };
         let bytes = self.cluster.query(self.deadline, request, ask).await?.value.part;
         if Hash::of(&bytes) != hash {
-            let why = format!("part {no} of track {} does not match its hash in the manifest", track.name);
+            let why = format!(
+                "part {no} of track {} does not match its hash in the manifest",
+                track.name
+            );
             return Err(invalid_manifest(&why));
         }
         let part = Part::decode(&bytes).map_err(|error| invalid_manifest(&error.to_string()))?;
         if part.track != track.name || part.index != no {
-            return Err(invalid_manifest(&format!("part {no} of track {} is labelled as another part", track.name)));
+            return Err(invalid_manifest(&format!(
+                "part {no} of track {} is labelled as another part",
+                track.name
+            )));
         }
         Ok(part)
     }
@@ -149,10 +170,16 @@ impl VideoManifest {
             for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
                 let part = self.part(track, no).await?;
                 let numbered = (part.first_segment..).zip(&part.segments);
-                let media =
-                    numbered.flat_map(|(no, segment)| segment.chunks.iter().map(move |chunk| (Some(no), *chunk)));
-                let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks).map(|chunk| (None, *chunk));
-                let at = |(segment, chunk)| TrackChunk { track: track.name.clone(), segment, chunk };
+                let media = numbered.flat_map(|(no, segment)| {
+                    segment.chunks.iter().map(move |chunk| (Some(no), *chunk))
+                });
+                let parity = part
+                    .parity
+                    .iter()
+                    .flat_map(|stripe| &stripe.chunks)
+                    .map(|chunk| (None, *chunk));
+                let at =
+                    |(segment, chunk)| TrackChunk { track: track.name.clone(), segment, chunk };
                 all.extend(media.chain(parity).map(at));
             }
         }
@@ -164,7 +191,12 @@ impl VideoManifest {
     pub fn holders(&self, part: &Part, chunk: &ChunkRef) -> Vec<NodeId> {
         let (group, member) = part.group_of(self.asset, self.scheme, chunk);
         let nodes = self.node_ids();
-        let known = ReadContext { layouts: &self.layouts, nodes: &nodes, unavailable: &[], misplaced: &part.misplaced };
+        let known = ReadContext {
+            layouts: &self.layouts,
+            nodes: &nodes,
+            unavailable: &[],
+            misplaced: &part.misplaced,
+        };
         ReadPlan::new(&group, member, &known).nodes
     }
 
@@ -178,7 +210,12 @@ impl VideoManifest {
     ///
     /// # Errors
     /// `Integrity` when too few intact members are left, `Unreachable` when nodes that may have them do not answer.
-    pub async fn chunk(&self, chunks: &ChunkClient, part: &Part, chunk: &ChunkRef) -> Result<Bytes, Failure> {
+    pub async fn chunk(
+        &self,
+        chunks: &ChunkClient,
+        part: &Part,
+        chunk: &ChunkRef,
+    ) -> Result<Bytes, Failure> {
         let (group, member) = part.group_of(self.asset, self.scheme, chunk);
         let (nodes, unavailable) = (self.node_ids(), self.unavailable_nodes());
         let known = ReadContext {
@@ -197,10 +234,16 @@ impl VideoManifest {
     #[must_use]
     pub fn unavailable_nodes(&self) -> Vec<NodeId> {
         let unresponsive = self.unresponsive.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_unresponsive =
-            |id: &NodeId| unresponsive.get(id).is_some_and(|since| since.elapsed() < UNRESPONSIVE_FOR);
-        let is_up = |node: &v1::NodeInfo| !matches!(node.state.as_str(), "suspect" | "down" | "out");
-        self.nodes.iter().filter(|(id, node)| !is_up(node) || is_unresponsive(id)).map(|(id, _)| *id).collect()
+        let is_unresponsive = |id: &NodeId| {
+            unresponsive.get(id).is_some_and(|since| since.elapsed() < UNRESPONSIVE_FOR)
+        };
+        let is_up =
+            |node: &v1::NodeInfo| !matches!(node.state.as_str(), "suspect" | "down" | "out");
+        self.nodes
+            .iter()
+            .filter(|(id, node)| !is_up(node) || is_unresponsive(id))
+            .map(|(id, _)| *id)
+            .collect()
     }
 
     fn mark_unresponsive(&self, nodes: &[NodeId]) {

@@ -42,20 +42,28 @@ pub trait LinkFaults: fmt::Debug + Send + Sync {
 
 impl<F: LinkFaults + 'static> LinkProxy for F {
     fn wait_until_reachable(&self, peer: SocketAddr) -> BoxFuture<'_, ()> {
-        Box::pin(wait_while_blocked(self, peer, |fault| fault.block_incoming || fault.block_outgoing))
+        Box::pin(wait_while_blocked(self, peer, |fault| {
+            fault.block_incoming || fault.block_outgoing
+        }))
     }
 
     fn forward(self: Arc<Self>, peer: SocketAddr, stream: TcpStream) -> DuplexStream {
         let (near, far) = duplex(PACKET_BYTES);
         let (from_peer, to_peer) = stream.into_split();
         let (from_near, to_near) = tokio::io::split(far);
-        tokio::spawn(forward(from_near, to_peer, peer, Arc::clone(&self), |fault| fault.block_outgoing));
+        tokio::spawn(forward(from_near, to_peer, peer, Arc::clone(&self), |fault| {
+            fault.block_outgoing
+        }));
         tokio::spawn(forward(from_peer, to_near, peer, self, |fault| fault.block_incoming));
         near
     }
 }
 
-async fn wait_while_blocked(faults: &impl LinkFaults, peer: SocketAddr, is_blocked: fn(&LinkFault) -> bool) {
+async fn wait_while_blocked(
+    faults: &impl LinkFaults,
+    peer: SocketAddr,
+    is_blocked: fn(&LinkFault) -> bool,
+) {
     while is_blocked(&faults.fault_for(peer)) {
         sleep(POLL_INTERVAL).await;
     }

@@ -39,7 +39,10 @@ struct Node {
     checks: Notify,
 }
 
-async fn chunk(State(node): State<Arc<Node>>, Path((_, hash)): Path<(u64, String)>) -> Result<Vec<u8>, StatusCode> {
+async fn chunk(
+    State(node): State<Arc<Node>>,
+    Path((_, hash)): Path<(u64, String)>,
+) -> Result<Vec<u8>, StatusCode> {
     node.asked.lock().expect("not poisoned").push(hash.clone());
     node.chunks.lock().expect("not poisoned").get(&hash).cloned().ok_or(StatusCode::NOT_FOUND)
 }
@@ -71,16 +74,23 @@ struct Cluster {
 
 impl Cluster {
     async fn start() -> Self {
-        let mut members: Vec<Vec<u8>> =
-            [3_000, 2_000, 500].iter().map(|bytes| vec![u8::try_from(bytes % 251).expect("small"); *bytes]).collect();
+        let mut members: Vec<Vec<u8>> = [3_000, 2_000, 500]
+            .iter()
+            .map(|bytes| vec![u8::try_from(bytes % 251).expect("small"); *bytes])
+            .collect();
         members.extend(stripe::encode(&members));
-        let named =
-            |bytes: &Vec<u8>| ChunkRef { hash: Hash::of(bytes), bytes: u32::try_from(bytes.len()).expect("short") };
+        let named = |bytes: &Vec<u8>| ChunkRef {
+            hash: Hash::of(bytes),
+            bytes: u32::try_from(bytes.len()).expect("short"),
+        };
         let mut nodes = Vec::new();
         for at in 0..6 {
             let (node, addr) = start().await;
             if let Some(member) = members.get(at) {
-                node.chunks.lock().expect("not poisoned").insert(Hash::of(member).to_string(), member.clone());
+                node.chunks
+                    .lock()
+                    .expect("not poisoned")
+                    .insert(Hash::of(member).to_string(), member.clone());
             }
             nodes.push((node, addr));
         }
@@ -92,7 +102,8 @@ impl Cluster {
         };
         Self {
             group: ChunkGroup::stripe(ASSET, "v0", 0, members.iter().map(named).collect(), 3),
-            layout: Layout::new(Epoch(1), (1..=5).map(in_layout).collect(), vec![(0..5).collect()]).expect("valid"),
+            layout: Layout::new(Epoch(1), (1..=5).map(in_layout).collect(), vec![(0..5).collect()])
+                .expect("valid"),
             members,
             nodes,
         }
@@ -122,7 +133,10 @@ impl Cluster {
     }
 
     fn asked(&self) -> usize {
-        self.nodes.iter().map(|(node, _)| std::mem::take(&mut *node.asked.lock().expect("not poisoned")).len()).sum()
+        self.nodes
+            .iter()
+            .map(|(node, _)| std::mem::take(&mut *node.asked.lock().expect("not poisoned")).len())
+            .sum()
     }
 }
 
@@ -143,14 +157,19 @@ async fn any_three_members_give_the_others() {
 
 #[test]
 fn rebuild_runs_on_a_blocking_thread() {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().max_blocking_threads(1).build();
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().max_blocking_threads(1).build();
     runtime.expect("a runtime").block_on(async {
         let (release, held) = std::sync::mpsc::channel::<()>();
         let holding = tokio::task::spawn_blocking(move || held.recv());
         let cluster = Cluster::start().await;
         let gathering = cluster.gather(&[0], &[1]);
         let all_answered = async {
-            while cluster.nodes.iter().map(|(node, _)| node.asked.lock().expect("not poisoned").len()).sum::<usize>()
+            while cluster
+                .nodes
+                .iter()
+                .map(|(node, _)| node.asked.lock().expect("not poisoned").len())
+                .sum::<usize>()
                 < 3
             {
                 tokio::task::yield_now().await;
@@ -176,10 +195,13 @@ async fn corrupt_copies_are_skipped_and_reported() {
     cluster.damage(3, Some(&[0; 3_000]));
     let gathered = cluster.gather(&[0], &[]).await;
     assert_eq!(gathered.members.expect("rebuilt"), [cluster.members[0].clone()]);
-    let reported: Vec<_> = gathered.corrupt_copies.iter().map(|ask| (ask.member, ask.node.0)).collect();
+    let reported: Vec<_> =
+        gathered.corrupt_copies.iter().map(|ask| (ask.member, ask.node.0)).collect();
     assert_eq!(reported, [(0, 1), (3, 4)]);
     for at in [0, 3] {
-        timeout(LIMIT, cluster.nodes[at].0.checks.notified()).await.expect("asked to verify its copy");
+        timeout(LIMIT, cluster.nodes[at].0.checks.notified())
+            .await
+            .expect("asked to verify its copy");
     }
 }
 
@@ -194,5 +216,8 @@ async fn read_fails_only_after_asking_every_node() {
     let third = (Hash::of(&cluster.members[2]).to_string(), cluster.members[2].clone());
     cluster.nodes[5].0.chunks.lock().expect("not poisoned").extend([third]);
     let gathered = cluster.gather(&[0, 1], &[]).await;
-    assert_eq!(gathered.members.expect("rebuilt"), [cluster.members[0].clone(), cluster.members[1].clone()]);
+    assert_eq!(
+        gathered.members.expect("rebuilt"),
+        [cluster.members[0].clone(), cluster.members[1].clone()]
+    );
 }

@@ -71,7 +71,8 @@ impl Metadata {
         for part in &mut state.parts {
             // gives the parts other hashes
             let chunk = part.segments[0].chunks[0].hash;
-            part.misplaced = vec![MisplacedReplica { chunk, location: NodeId(90 + version), handoff: None }];
+            part.misplaced =
+                vec![MisplacedReplica { chunk, location: NodeId(90 + version), handoff: None }];
         }
     }
 
@@ -86,7 +87,8 @@ impl Metadata {
 
 fn part(no: u32) -> Part {
     let bytes = CHUNKS[usize::try_from(no).expect("small")];
-    let chunk = ChunkRef { hash: Hash::of(bytes), bytes: u32::try_from(bytes.len()).expect("short") };
+    let chunk =
+        ChunkRef { hash: Hash::of(bytes), bytes: u32::try_from(bytes.len()).expect("short") };
     Part {
         track: "v0".to_owned(),
         index: no,
@@ -100,10 +102,15 @@ fn part(no: u32) -> Part {
 /// A node that has these chunks.
 async fn node(chunks: &[&[u8]]) -> String {
     type Chunks = Arc<HashMap<String, Vec<u8>>>;
-    async fn chunk(State(chunks): State<Chunks>, Path((_, hash)): Path<(u64, String)>) -> Result<Vec<u8>, StatusCode> {
+    async fn chunk(
+        State(chunks): State<Chunks>,
+        Path((_, hash)): Path<(u64, String)>,
+    ) -> Result<Vec<u8>, StatusCode> {
         chunks.get(&hash).cloned().ok_or(StatusCode::NOT_FOUND)
     }
-    let chunks: Chunks = Arc::new(chunks.iter().map(|bytes| (Hash::of(bytes).to_string(), bytes.to_vec())).collect());
+    let chunks: Chunks = Arc::new(
+        chunks.iter().map(|bytes| (Hash::of(bytes).to_string(), bytes.to_vec())).collect(),
+    );
     let app = Router::new().route("/chunk/{asset}/{hash}", get(chunk)).with_state(chunks);
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let addr = listener.local_addr().expect("bound").to_string();
@@ -120,7 +127,9 @@ async fn start() -> (Metadata, VideoReader) {
         nodes: vec![(1, node(&CHUNKS).await)],
         ..MetadataState::default()
     };
-    let manifest = VideoManifest::load_from(&metadata.serve().await, VIDEO, false, LIMIT).await.expect("a manifest");
+    let manifest = VideoManifest::load_from(&metadata.serve().await, VIDEO, false, LIMIT)
+        .await
+        .expect("a manifest");
     (metadata, VideoReader::new(manifest, false))
 }
 
@@ -154,7 +163,11 @@ async fn chunks_are_found_on_nodes_that_came_later() {
     metadata.state().nodes = vec![(1, emptied.clone())];
     reader.refresh(LIMIT).await.expect("an answer");
     assert_eq!(metadata.loads(), 2);
-    assert_eq!(code(reader.chunk(&chunks, &part, &chunk).await), ErrorCode::Integrity, "nobody has it");
+    assert_eq!(
+        code(reader.chunk(&chunks, &part, &chunk).await),
+        ErrorCode::Integrity,
+        "nobody has it"
+    );
     assert_eq!(metadata.loads(), 1);
     metadata.state().nodes = vec![(1, emptied), (2, newcomer)];
     assert_eq!(reader.chunk(&chunks, &part, &chunk).await.expect("moved"), CHUNKS[0]);
@@ -207,7 +220,11 @@ impl Meta for Metadata {
             asset: 7,
             version: state.version,
             scheme: Some(scheme_to_wire(Scheme::Replicate(3))),
-            tracks: vec![v1::ManifestTrack { info: Some(info), parts, ..v1::ManifestTrack::default() }],
+            tracks: vec![v1::ManifestTrack {
+                info: Some(info),
+                parts,
+                ..v1::ManifestTrack::default()
+            }],
             layouts: vec![v1::Layout::from(&layout)],
             nodes: nodes.collect(),
             ..v1::Manifest::default()
@@ -221,7 +238,10 @@ impl Meta for Metadata {
         Err(Status::unimplemented("not needed here"))
     }
 
-    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+    async fn add_track(
+        &self,
+        _: Request<v1::AddTrackRequest>,
+    ) -> Result<Response<v1::AddTrackResponse>, Status> {
         Err(Status::unimplemented("not needed here"))
     }
 
@@ -240,7 +260,10 @@ impl Meta for Metadata {
         Ok(Response::new(v1::GetPartResponse { part: found.ok_or_else(gone)?.encode().0 }))
     }
 
-    async fn list_videos(&self, _: Request<v1::ListVideosRequest>) -> Answer<v1::ListVideosResponse> {
+    async fn list_videos(
+        &self,
+        _: Request<v1::ListVideosRequest>,
+    ) -> Answer<v1::ListVideosResponse> {
         unused()
     }
 
@@ -264,11 +287,17 @@ impl Meta for Metadata {
         unused()
     }
 
-    async fn open_client(&self, _: Request<v1::OpenClientRequest>) -> Answer<v1::OpenClientResponse> {
+    async fn open_client(
+        &self,
+        _: Request<v1::OpenClientRequest>,
+    ) -> Answer<v1::OpenClientResponse> {
         unused()
     }
 
-    async fn close_client(&self, _: Request<v1::CloseClientRequest>) -> Answer<v1::CloseClientResponse> {
+    async fn close_client(
+        &self,
+        _: Request<v1::CloseClientRequest>,
+    ) -> Answer<v1::CloseClientResponse> {
         unused()
     }
 
@@ -276,11 +305,17 @@ impl Meta for Metadata {
         unused()
     }
 
-    async fn set_redundancy(&self, _: Request<v1::SetRedundancyRequest>) -> Answer<v1::RedundancyInfo> {
+    async fn set_redundancy(
+        &self,
+        _: Request<v1::SetRedundancyRequest>,
+    ) -> Answer<v1::RedundancyInfo> {
         unused()
     }
 
-    async fn list_redundancy(&self, _: Request<v1::ListRedundancyRequest>) -> Answer<v1::ListRedundancyResponse> {
+    async fn list_redundancy(
+        &self,
+        _: Request<v1::ListRedundancyRequest>,
+    ) -> Answer<v1::ListRedundancyResponse> {
         unused()
     }
 }

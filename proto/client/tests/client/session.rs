@@ -69,7 +69,12 @@ impl Node {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let behind = listener.local_addr().expect("bound");
         let addr = proxy.local_addr().expect("bound").to_string();
-        let node = Self { log: Arc::clone(log), behavior: Arc::new(Mutex::new(behavior)), cut: Arc::default(), addr };
+        let node = Self {
+            log: Arc::clone(log),
+            behavior: Arc::new(Mutex::new(behavior)),
+            cut: Arc::default(),
+            addr,
+        };
         let server = Server::builder().add_service(MetaServer::new(node.clone()));
         tokio::spawn(server.serve_with_incoming(TcpListenerStream::new(listener)));
         let (cut, behavior) = (Arc::clone(&node.cut), Arc::clone(&node.behavior));
@@ -95,17 +100,26 @@ impl Node {
         *lock(&self.behavior)
     }
 
-    async fn change(&self, request: Request<v1::EditVideoRequest>) -> Result<Response<v1::Video>, Status> {
-        let call_id = CallId::from_metadata(request.metadata()).expect("a valid id").expect("of a session");
+    async fn change(
+        &self,
+        request: Request<v1::EditVideoRequest>,
+    ) -> Result<Response<v1::Video>, Status> {
+        let call_id =
+            CallId::from_metadata(request.metadata()).expect("a valid id").expect("of a session");
         let title = request.into_inner().title.unwrap_or_default();
         match self.behavior() {
-            NodeBehavior::Refuse(code) => return Err(status_from_failure(&Failure::new(code, "refused"))),
+            NodeBehavior::Refuse(code) => {
+                return Err(status_from_failure(&Failure::new(code, "refused")));
+            }
             NodeBehavior::Frozen => std::future::pending().await,
             _ => {}
         }
         {
             let mut log = lock(&self.log);
-            assert!(log.open.contains(&call_id.client.to_string()), "opened before its first change");
+            assert!(
+                log.open.contains(&call_id.client.to_string()),
+                "opened before its first change"
+            );
             log.tried.push((call_id.seq, title.clone()));
             if call_id.seq > log.last {
                 log.last = call_id.seq;
@@ -132,7 +146,10 @@ fn unused<T>() -> Result<Response<T>, Status> {
 
 #[tonic::async_trait]
 impl Meta for Node {
-    async fn count_view(&self, _: Request<v1::CountViewRequest>) -> Result<Response<v1::CountViewResponse>, Status> {
+    async fn count_view(
+        &self,
+        _: Request<v1::CountViewRequest>,
+    ) -> Result<Response<v1::CountViewResponse>, Status> {
         unused()
     }
 
@@ -162,7 +179,10 @@ impl Meta for Node {
         }
     }
 
-    async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Result<Response<v1::Video>, Status> {
+    async fn edit_video(
+        &self,
+        request: Request<v1::EditVideoRequest>,
+    ) -> Result<Response<v1::Video>, Status> {
         self.change(request).await
     }
 
@@ -185,7 +205,10 @@ impl Meta for Node {
         Ok(Response::new(v1::CloseClientResponse {}))
     }
 
-    async fn get_video(&self, _: Request<v1::GetVideoRequest>) -> Result<Response<v1::VideoDetail>, Status> {
+    async fn get_video(
+        &self,
+        _: Request<v1::GetVideoRequest>,
+    ) -> Result<Response<v1::VideoDetail>, Status> {
         unused()
     }
 
@@ -201,7 +224,10 @@ impl Meta for Node {
         unused()
     }
 
-    async fn get_manifest(&self, _: Request<v1::GetManifestRequest>) -> Result<Response<v1::Manifest>, Status> {
+    async fn get_manifest(
+        &self,
+        _: Request<v1::GetManifestRequest>,
+    ) -> Result<Response<v1::Manifest>, Status> {
         unused()
     }
 
@@ -212,7 +238,10 @@ impl Meta for Node {
         Err(Status::unimplemented("not needed here"))
     }
 
-    async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> Result<Response<v1::AddTrackResponse>, Status> {
+    async fn add_track(
+        &self,
+        _: Request<v1::AddTrackRequest>,
+    ) -> Result<Response<v1::AddTrackResponse>, Status> {
         Err(Status::unimplemented("not needed here"))
     }
 
@@ -223,13 +252,17 @@ impl Meta for Node {
         Err(Status::unimplemented("not needed here"))
     }
 
-    async fn get_part(&self, _: Request<v1::GetPartRequest>) -> Result<Response<v1::GetPartResponse>, Status> {
+    async fn get_part(
+        &self,
+        _: Request<v1::GetPartRequest>,
+    ) -> Result<Response<v1::GetPartResponse>, Status> {
         unused()
     }
 }
 
 async fn rename(session: &ClientSession, title: &str) -> Result<String, Failure> {
-    let request = v1::EditVideoRequest { title: Some(title.to_owned()), ..v1::EditVideoRequest::default() };
+    let request =
+        v1::EditVideoRequest { title: Some(title.to_owned()), ..v1::EditVideoRequest::default() };
     let ask = |client: Client, request| async move { client.meta().edit_video(request).await };
     Ok(session.mutate(LIMIT, request, ask).await?.value.title)
 }
@@ -262,8 +295,10 @@ async fn a_change_whose_answer_is_lost_is_sent_again_and_applied_once() {
 #[tokio::test]
 async fn another_node_finishes_what_a_dead_one_began() {
     let log = Arc::default();
-    let (first, second) = (Node::start(&log, NodeBehavior::Good).await, Node::start(&log, NodeBehavior::Good).await);
-    let session = ClientSession::new(FailoverClient::new(vec![first.addr.clone(), second.addr.clone()]));
+    let (first, second) =
+        (Node::start(&log, NodeBehavior::Good).await, Node::start(&log, NodeBehavior::Good).await);
+    let session =
+        ClientSession::new(FailoverClient::new(vec![first.addr.clone(), second.addr.clone()]));
     assert_eq!(rename(&session, "A").await, Ok("A".to_owned()));
     *lock(&first.behavior) = NodeBehavior::ApplyAndDie;
     assert_eq!(rename(&session, "B").await, Ok("B".to_owned()));
@@ -288,7 +323,10 @@ async fn a_minority_ends_it_at_once_and_a_majority_elsewhere_is_found() {
     let both = FailoverClient::new(vec![cut_off.addr.clone(), good.addr.clone()]);
     assert_eq!(read(&both).await, Ok(good.addr.clone()));
     *lock(&cut_off.behavior) = NodeBehavior::Frozen;
-    assert_eq!(read(&FailoverClient::new(vec![cut_off.addr.clone(), good.addr.clone()])).await, Ok(good.addr));
+    assert_eq!(
+        read(&FailoverClient::new(vec![cut_off.addr.clone(), good.addr.clone()])).await,
+        Ok(good.addr)
+    );
 }
 
 #[tokio::test]
@@ -301,9 +339,11 @@ async fn timed_out_write_reports_unknown_outcome() {
     let refused = rename(&session, "B").await.expect_err("refused");
     assert_eq!((refused.code, refused.why.len()), (ErrorCode::Conflict, 0));
     *lock(&node.behavior) = NodeBehavior::ApplyAndDie;
-    let request = v1::EditVideoRequest { title: Some("C".to_owned()), ..v1::EditVideoRequest::default() };
+    let request =
+        v1::EditVideoRequest { title: Some("C".to_owned()), ..v1::EditVideoRequest::default() };
     let ask = |client: Client, request| async move { client.meta().edit_video(request).await };
-    let failure = session.mutate(Duration::from_secs(1), request, ask).await.expect_err("the node is down");
+    let failure =
+        session.mutate(Duration::from_secs(1), request, ask).await.expect_err("the node is down");
     assert!(failure.why.iter().any(|why| why.contains("unknown")), "{failure:?}");
     assert_eq!(lock(&log).applied, ["A", "C"]);
 }

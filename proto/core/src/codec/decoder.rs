@@ -129,12 +129,18 @@ impl<'de> Deserializer<'de> for &mut Decoder<'de> {
         match self.tokens.read()? {
             Token::Array(values) => self.enter(values)?.visit_as_array(visitor),
             // A field may have been written as bytes, and be a list of numbers in this release.
-            Token::Bytes(bytes) => SeqDeserializer::new(bytes.iter().copied()).deserialize_any(visitor),
+            Token::Bytes(bytes) => {
+                SeqDeserializer::new(bytes.iter().copied()).deserialize_any(visitor)
+            }
             other => Err(unexpected(other, "an array")),
         }
     }
 
-    fn deserialize_tuple<V: Visitor<'de>>(self, _length: usize, visitor: V) -> Result<V::Value, Malformed> {
+    fn deserialize_tuple<V: Visitor<'de>>(
+        self,
+        _length: usize,
+        visitor: V,
+    ) -> Result<V::Value, Malformed> {
         self.deserialize_seq(visitor)
     }
 
@@ -168,7 +174,11 @@ impl<'de> Deserializer<'de> for &mut Decoder<'de> {
         visitor.visit_newtype_struct(self)
     }
 
-    fn deserialize_unit_struct<V: Visitor<'de>>(self, _name: &'static str, visitor: V) -> Result<V::Value, Malformed> {
+    fn deserialize_unit_struct<V: Visitor<'de>>(
+        self,
+        _name: &'static str,
+        visitor: V,
+    ) -> Result<V::Value, Malformed> {
         match self.tokens.read()? {
             Token::Array(0) | Token::Nil => visitor.visit_unit(),
             other => Err(unexpected(other, "an empty array")),
@@ -229,7 +239,10 @@ impl<'de> Container<'_, 'de> {
 impl<'de> SeqAccess<'de> for Container<'_, 'de> {
     type Error = Malformed;
 
-    fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, Malformed> {
+    fn next_element_seed<T: DeserializeSeed<'de>>(
+        &mut self,
+        seed: T,
+    ) -> Result<Option<T::Value>, Malformed> {
         self.next(seed)
     }
 
@@ -241,7 +254,10 @@ impl<'de> SeqAccess<'de> for Container<'_, 'de> {
 impl<'de> MapAccess<'de> for Container<'_, 'de> {
     type Error = Malformed;
 
-    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Malformed> {
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, Malformed> {
         self.next(seed)
     }
 
@@ -294,7 +310,11 @@ impl<'de> VariantAccess<'de> for Variant<'_, 'de> {
         data.leave().map(|()| value)
     }
 
-    fn tuple_variant<V: Visitor<'de>>(self, _length: usize, visitor: V) -> Result<V::Value, Malformed> {
+    fn tuple_variant<V: Visitor<'de>>(
+        self,
+        _length: usize,
+        visitor: V,
+    ) -> Result<V::Value, Malformed> {
         let data = self.into_data()?;
         let value = data.decoder.deserialize_seq(visitor)?;
         data.leave().map(|()| value)

@@ -45,13 +45,15 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 /// # Errors
 /// When the bytes have a newer format or are damaged.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
-    let (&format, rest) = bytes.split_first().ok_or_else(|| DecodeError::Damaged("empty".to_owned()))?;
+    let (&format, rest) =
+        bytes.split_first().ok_or_else(|| DecodeError::Damaged("empty".to_owned()))?;
     if format != FORMAT {
         return Err(DecodeError::NewerFormat(format));
     }
 
     let mut decoder = Decoder::new(rest);
-    let value = T::deserialize(&mut decoder).map_err(|malformed| DecodeError::Damaged(malformed.0))?;
+    let value =
+        T::deserialize(&mut decoder).map_err(|malformed| DecodeError::Damaged(malformed.0))?;
     if !decoder.is_at_end() {
         return Err(DecodeError::Damaged("trailing bytes".to_owned()));
     }

@@ -32,7 +32,10 @@ fn invalid_bytes_are_rejected() {
     assert!(matches!(decode::<Old>(&good[..good.len() - 1]), Err(DecodeError::Damaged(_))));
     // Values, truncated values, and a byte that starts none.
     for more in [0, 0xc2, 0x91, 0x81, 0xd9, 0xc1] {
-        assert!(matches!(decode::<Old>(&[&good[..], &[more]].concat()), Err(DecodeError::Damaged(_))), "{more:x}");
+        assert!(
+            matches!(decode::<Old>(&[&good[..], &[more]].concat()), Err(DecodeError::Damaged(_))),
+            "{more:x}"
+        );
     }
 }
 
@@ -77,7 +80,12 @@ fn shape() -> impl Strategy<Value = Shape> {
         (-1e9..1e9_f32, -1e99..1e99).prop_map(|(short, long)| Shape::Floats(short, long)),
         ".{0,120}".prop_map(Shape::Text),
         collection::vec(any::<u8>(), 0..300).prop_map(|bytes| Shape::Bytes(bytes.into())),
-        any::<(u16, i8, bool)>().prop_map(|(a, b, c)| Shape::Structs(Unit, Newtype(a), Pair(b, c), ())),
+        any::<(u16, i8, bool)>().prop_map(|(a, b, c)| Shape::Structs(
+            Unit,
+            Newtype(a),
+            Pair(b, c),
+            ()
+        )),
         any::<u64>().prop_map(|number| Shape::Untagged(Untagged::Number(number))),
         ".{0,9}".prop_map(|text| Shape::Untagged(Untagged::Fields { text })),
     ];

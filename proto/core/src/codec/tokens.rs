@@ -58,9 +58,15 @@ impl<'a> Tokens<'a> {
             Marker::Str16 => self.take_u16().and_then(|length| self.take_text(length))?,
             Marker::Str32 => self.take_u32().and_then(|length| self.take_text(length))?,
 
-            Marker::Bin8 => Token::Bytes(self.take_u8().and_then(|length| self.take_slice(length))?),
-            Marker::Bin16 => Token::Bytes(self.take_u16().and_then(|length| self.take_slice(length))?),
-            Marker::Bin32 => Token::Bytes(self.take_u32().and_then(|length| self.take_slice(length))?),
+            Marker::Bin8 => {
+                Token::Bytes(self.take_u8().and_then(|length| self.take_slice(length))?)
+            }
+            Marker::Bin16 => {
+                Token::Bytes(self.take_u16().and_then(|length| self.take_slice(length))?)
+            }
+            Marker::Bin32 => {
+                Token::Bytes(self.take_u32().and_then(|length| self.take_slice(length))?)
+            }
 
             Marker::FixArray(values) => Token::Array(values.into()),
             Marker::Array16 => Token::Array(self.take_u16()?),

@@ -83,7 +83,11 @@ impl Splitter {
     /// # Errors
     /// When it ended inside a box, or between a `moof` and its `mdat`.
     pub fn finish(self) -> Result<(), Mp4Error> {
-        if self.pending.is_empty() && self.moof.is_none() { Ok(()) } else { Err(Mp4Error::Truncated) }
+        if self.pending.is_empty() && self.moof.is_none() {
+            Ok(())
+        } else {
+            Err(Mp4Error::Truncated)
+        }
     }
 
     /// Bytes of the incomplete piece.
@@ -103,7 +107,9 @@ impl Splitter {
             length => (8, length.into()),
         };
         let length_max = if &kind == b"moov" { INIT_BYTES_MAX } else { FRAGMENT_BYTES_MAX };
-        let fits = usize::try_from(length).ok().filter(|length| (header_bytes..=length_max).contains(length));
+        let fits = usize::try_from(length)
+            .ok()
+            .filter(|length| (header_bytes..=length_max).contains(length));
         let Some(length) = fits else {
             return Err(Mp4Error::TooLong(String::from_utf8_lossy(&kind).into_owned(), length));
         };
@@ -137,7 +143,8 @@ impl Splitter {
                     Some(format) if !format.starts_with_idr(body) => FragmentStart::RecoveryPoint,
                     _ => FragmentStart::Key,
                 };
-                let fragment = Fragment { bytes, start_us, end_us, duration_us, start, hidden_us, frame_us };
+                let fragment =
+                    Fragment { bytes, start_us, end_us, duration_us, start, hidden_us, frame_us };
                 return Ok(Some(Mp4Piece::Fragment(fragment)));
             }
             _ => {}
@@ -176,14 +183,18 @@ struct NalFormat {
 impl NalFormat {
     fn read(trak: &[u8]) -> Option<Self> {
         let format = |kind, at: usize, is_hevc| {
-            Some(Self { is_hevc, length_bytes: usize::from(find_in_visual_entry(trak, kind)?.get(at)? & 3) + 1 })
+            Some(Self {
+                is_hevc,
+                length_bytes: usize::from(find_in_visual_entry(trak, kind)?.get(at)? & 3) + 1,
+            })
         };
         format(b"avcC", 4, false).or_else(|| format(b"hvcC", 21, true))
     }
 
     /// Whether the first slice belongs to an IDR picture.
     fn starts_with_idr(self, mut samples: &[u8]) -> bool {
-        while let Some((length, rest @ [header, ..])) = samples.split_at_checked(self.length_bytes) {
+        while let Some((length, rest @ [header, ..])) = samples.split_at_checked(self.length_bytes)
+        {
             match (self.is_hevc, if self.is_hevc { header >> 1 & 0x3f } else { header & 0x1f }) {
                 (false, 5) | (true, 19 | 20) => return true,
                 (false, 1..=4) | (true, 0..=31) => return false,
@@ -203,12 +214,14 @@ impl Header {
         let broken = Mp4Error::Broken("moov");
         let trak = find(moov, b"trak").ok_or(broken.clone())?;
         let mdia = find(trak, b"mdia").ok_or(broken.clone())?;
-        let timescale = find(mdia, b"mdhd").and_then(timescale_of).filter(|ticks| *ticks > 0).ok_or(broken)?;
+        let timescale =
+            find(mdia, b"mdhd").and_then(timescale_of).filter(|ticks| *ticks > 0).ok_or(broken)?;
         let movie_timescale = find(moov, b"mvhd").and_then(timescale_of).unwrap_or(1000).max(1);
         let edits = find(trak, b"edts").and_then(|edts| find(edts, b"elst"));
         let trex = find(moov, b"mvex").and_then(|mvex| find(mvex, b"trex"));
         let trex = |at: usize| trex.and_then(|trex| u32_at(trex, at)).unwrap_or(0);
-        let (shift, shown_from) = edits.map_or((0, 0), |elst| edits_of(elst, timescale, movie_timescale));
+        let (shift, shown_from) =
+            edits.map_or((0, 0), |elst| edits_of(elst, timescale, movie_timescale));
         Ok(Self {
             timescale,
             default_duration: trex(12),
@@ -262,7 +275,11 @@ impl Moof {
         let traf = find(moof, b"traf").ok_or(Mp4Error::Broken("moof"))?;
         let defaults = Defaults::read(find(traf, b"tfhd").ok_or(Mp4Error::Broken("tfhd"))?, header);
         let tfdt = find(traf, b"tfdt").ok_or(Mp4Error::Broken("tfdt"))?;
-        let start = if tfdt.first() == Some(&1) { tfdt.get(4..12).map(be_u64) } else { u32_at(tfdt, 4).map(u64::from) };
+        let start = if tfdt.first() == Some(&1) {
+            tfdt.get(4..12).map(be_u64)
+        } else {
+            u32_at(tfdt, 4).map(u64::from)
+        };
         let start = start.ok_or(Mp4Error::Broken("tfdt"))?;
 
         let (mut duration, mut end) = (0u64, 0);
@@ -273,11 +290,16 @@ impl Moof {
             duration = duration.saturating_add(run.duration);
             first = first.or(run.first);
         }
-        let earliest = first.as_ref().map_or(0, |first| first.earliest).saturating_add_unsigned(start);
+        let earliest =
+            first.as_ref().map_or(0, |first| first.earliest).saturating_add_unsigned(start);
         let hidden = u64::try_from(header.shown_from.saturating_sub(earliest)).unwrap_or(0);
-        let us = |ticks: u64| u64::try_from(u128::from(ticks) * 1_000_000 / u128::from(header.timescale)).ok();
-        let shown_us =
-            |ticks: i64| us(ticks.saturating_add(header.shift).max(0).cast_unsigned()).ok_or(Mp4Error::Broken("tfdt"));
+        let us = |ticks: u64| {
+            u64::try_from(u128::from(ticks) * 1_000_000 / u128::from(header.timescale)).ok()
+        };
+        let shown_us = |ticks: i64| {
+            us(ticks.saturating_add(header.shift).max(0).cast_unsigned())
+                .ok_or(Mp4Error::Broken("tfdt"))
+        };
         Ok(Self {
             start_us: shown_us(earliest)?,
             end_us: shown_us(end.saturating_add_unsigned(start))?,
@@ -345,7 +367,11 @@ impl Run {
         let stride = place(4);
         if stride == 0 {
             let flags = explicit_first.unwrap_or(defaults.flags);
-            let first = (samples > 0).then_some(FirstSample { flags, duration: defaults.duration, earliest: 0 });
+            let first = (samples > 0).then_some(FirstSample {
+                flags,
+                duration: defaults.duration,
+                earliest: 0,
+            });
             let duration = u64::from(samples) * u64::from(defaults.duration);
             return Some(Self { duration, end: i64::try_from(duration).ok()?, first });
         }
@@ -404,11 +430,20 @@ mod tests {
 
     #[test]
     fn pieces_do_not_depend_on_read_sizes() {
-        let stream =
-            [init(), fragment(0, true), boxed(b"sidx", b""), fragment(40, false), boxed(b"mfra", b"xx")].concat();
+        let stream = [
+            init(),
+            fragment(0, true),
+            boxed(b"sidx", b""),
+            fragment(40, false),
+            boxed(b"mfra", b"xx"),
+        ]
+        .concat();
         for step in [1, 7, 4096] {
             let mut splitter = Splitter::default();
-            let pieces: Vec<_> = stream.chunks(step).flat_map(|bytes| splitter.push(bytes).expect("sound")).collect();
+            let pieces: Vec<_> = stream
+                .chunks(step)
+                .flat_map(|bytes| splitter.push(bytes).expect("sound"))
+                .collect();
             let want = |start_us, keyframe, start| {
                 let bytes = fragment(start, keyframe).into();
                 let hidden_us = if start == 0 { 40_000 } else { 0 };
@@ -422,7 +457,10 @@ mod tests {
                     frame_us: 20_000,
                 })
             };
-            assert_eq!(pieces, [Mp4Piece::Init(init().into()), want(460_000, true, 0), want(500_000, false, 40)]);
+            assert_eq!(
+                pieces,
+                [Mp4Piece::Init(init().into()), want(460_000, true, 0), want(500_000, false, 40)]
+            );
             assert_eq!(splitter.finish(), Ok(()));
         }
     }
@@ -434,7 +472,10 @@ mod tests {
         assert_eq!(splitter.finish(), Err(Mp4Error::Truncated));
         let huge = [&[0, 0, 0, 1][..], b"mdat", &u64::MAX.to_be_bytes()].concat();
         assert!(matches!(Splitter::default().push(&huge), Err(Mp4Error::TooLong(..))));
-        assert!(matches!(Splitter::default().push(&[0, 0, 0, 3, b'm', b'd', b'a', b't']), Err(Mp4Error::TooLong(..))));
+        assert!(matches!(
+            Splitter::default().push(&[0, 0, 0, 3, b'm', b'd', b'a', b't']),
+            Err(Mp4Error::TooLong(..))
+        ));
     }
 
     proptest! {

@@ -66,7 +66,10 @@ pub struct Picture {
 /// Whether the init segment of a video track asks for a rotation.
 #[must_use]
 pub fn is_turned(init: &[u8]) -> bool {
-    let tail = [b"moov", b"trak", b"tkhd"].into_iter().try_fold(init, find).and_then(<[u8]>::last_chunk::<44>);
+    let tail = [b"moov", b"trak", b"tkhd"]
+        .into_iter()
+        .try_fold(init, find)
+        .and_then(<[u8]>::last_chunk::<44>);
     tail.is_some_and(|matrix| u32_at(matrix, 0) != Some(1 << 16))
 }
 
@@ -75,7 +78,9 @@ impl Picture {
     #[must_use]
     pub fn scaled(self, to: u32, from: u32) -> (u32, u32) {
         let from = from.max(1);
-        let side = |pixels: u32| ((pixels.saturating_mul(to.min(from)) / from + 1).min(pixels) & !1).max(2);
+        let side = |pixels: u32| {
+            ((pixels.saturating_mul(to.min(from)) / from + 1).min(pixels) & !1).max(2)
+        };
         (side(self.width), side(self.height))
     }
 
@@ -85,14 +90,19 @@ impl Picture {
         let trak = find(find(init, b"moov")?, b"trak")?;
         // the box ends with a matrix of 3 by 3 and the size, in 16.16 bits
         let tail: &[u8; 44] = find(trak, b"tkhd")?.last_chunk()?;
-        let pixels = |at| Some(u32_at(tail, at)?.saturating_add(0x8000) >> 16).filter(|pixels| *pixels > 0);
-        let (width, height) =
-            if u32_at(tail, 0)? == 0 { (pixels(40)?, pixels(36)?) } else { (pixels(36)?, pixels(40)?) };
-        let hdr = match find_in_visual_entry(trak, b"colr").and_then(|colr| colr.strip_prefix(b"nclx")) {
-            Some([_, _, 0, 16, ..]) => Some(Hdr::Pq),
-            Some([_, _, 0, 18, ..]) => Some(Hdr::Hlg),
-            _ => None,
+        let pixels =
+            |at| Some(u32_at(tail, at)?.saturating_add(0x8000) >> 16).filter(|pixels| *pixels > 0);
+        let (width, height) = if u32_at(tail, 0)? == 0 {
+            (pixels(40)?, pixels(36)?)
+        } else {
+            (pixels(36)?, pixels(40)?)
         };
+        let hdr =
+            match find_in_visual_entry(trak, b"colr").and_then(|colr| colr.strip_prefix(b"nclx")) {
+                Some([_, _, 0, 16, ..]) => Some(Hdr::Pq),
+                Some([_, _, 0, 18, ..]) => Some(Hdr::Hlg),
+                _ => None,
+            };
         Some(Self { width, height, hdr })
     }
 }

@@ -19,9 +19,11 @@ impl Rendition {
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         match name.strip_suffix("-aac") {
-            Some(source) => {
-                source.strip_prefix('a')?.parse::<u8>().ok().map(|_| Self::Aac { source: source.to_owned() })
-            }
+            Some(source) => source
+                .strip_prefix('a')?
+                .parse::<u8>()
+                .ok()
+                .map(|_| Self::Aac { source: source.to_owned() }),
             None => Some(Self::H264 { lines: name.strip_suffix('p')?.parse().ok()? }),
         }
     }

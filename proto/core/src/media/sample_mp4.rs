@@ -26,7 +26,8 @@ pub fn init(delay: u32, skip_ms: u32) -> Vec<u8> {
     let elst = boxed(b"elst", &words(&[0, 2, delay, u32::MAX, 0x1_0000, 900, skip_ms, 0x1_0000]));
     let trak = boxed(b"trak", &[boxed(b"edts", &elst), boxed(b"mdia", &mdhd)].concat());
     let mvex = boxed(b"mvex", &boxed(b"trex", &words(&[0, 1, 1, 0, 0, 0])));
-    let moov = boxed(b"moov", &[boxed(b"mvhd", &words(&[0, 0, 0, MOVIE_TIMESCALE])), trak, mvex].concat());
+    let moov =
+        boxed(b"moov", &[boxed(b"mvhd", &words(&[0, 0, 0, MOVIE_TIMESCALE])), trak, mvex].concat());
     [boxed(b"ftyp", b"iso5"), moov].concat()
 }
 

@@ -92,8 +92,12 @@ impl MinCostFlow<'_> {
 
     fn excess(&self, node: usize) -> i64 {
         match self.step {
-            BalanceStep::Members => (0..self.table.width()).map(|index| self.table.excess(index, number(node))).sum(),
-            BalanceStep::Next(index) | BalanceStep::Last(index) => self.table.excess(index, number(node)),
+            BalanceStep::Members => {
+                (0..self.table.width()).map(|index| self.table.excess(index, number(node))).sum()
+            }
+            BalanceStep::Next(index) | BalanceStep::Last(index) => {
+                self.table.excess(index, number(node))
+            }
         }
     }
 
@@ -143,10 +147,14 @@ impl MinCostFlow<'_> {
     fn refresh(&mut self, holder: usize) {
         for candidate in 0..usize::from(self.table.unassigned) {
             let offers = &mut self.offers[holder][candidate];
-            while offers.peek().is_some_and(|Reverse((_, slot, version))| self.versions[*slot] != *version) {
+            while offers
+                .peek()
+                .is_some_and(|Reverse((_, slot, version))| self.versions[*slot] != *version)
+            {
                 offers.pop();
             }
-            self.best[holder][candidate] = offers.peek().map(|Reverse((cost, slot, _))| (*cost, *slot));
+            self.best[holder][candidate] =
+                offers.peek().map(|Reverse((cost, slot, _))| (*cost, *slot));
         }
         let (quota, excess) = (self.quota_vertex(), self.excess(holder));
         self.best[quota][holder] = (excess > 0).then_some((-QUOTA_COST, 0));
@@ -165,7 +173,8 @@ impl MinCostFlow<'_> {
                 for (to, edge) in edges.iter().enumerate() {
                     let Some((cost, _)) = edge else { continue };
                     if distance[from] + cost < distance[to] {
-                        (distance[to], before[to], last) = (distance[from] + cost, Some(from), Some(to));
+                        (distance[to], before[to], last) =
+                            (distance[from] + cost, Some(from), Some(to));
                     }
                 }
             }
@@ -192,8 +201,8 @@ impl MinCostFlow<'_> {
     fn apply_cycle(&mut self, cycle: &[(usize, usize)]) {
         let mut changed = Vec::new();
         for &(holder, candidate) in cycle {
-            let Some((_, slot)) =
-                self.best[holder][candidate].filter(|_| ![holder, candidate].contains(&self.quota_vertex()))
+            let Some((_, slot)) = self.best[holder][candidate]
+                .filter(|_| ![holder, candidate].contains(&self.quota_vertex()))
             else {
                 continue;
             };

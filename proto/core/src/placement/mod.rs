@@ -90,9 +90,9 @@ pub fn compute_layout_with_full_nodes(
     let eligible = eligible_nodes(&nodes);
     let slots = previous.map_or(SLOTS, |layout| layout.slots.len());
     let width = eligible.len().min(SLOT_NODES_MAX);
-    if let Some(previous) =
-        previous.filter(|layout| layout.nodes == nodes && layout.slots.iter().all(|list| list.len() == width))
-    {
+    if let Some(previous) = previous.filter(|layout| {
+        layout.nodes == nodes && layout.slots.iter().all(|list| list.len() == width)
+    }) {
         return Layout { epoch, ..previous.clone() };
     }
     let carried = carry_over(previous, &nodes, &eligible, full, slots, width);
@@ -104,7 +104,8 @@ pub fn compute_layout_with_full_nodes(
 }
 
 fn eligible_nodes(nodes: &[LayoutNode]) -> Vec<EligibleNode> {
-    let is_eligible = |node: &LayoutNode| node.desired_state == DesiredState::In && node.weight_milli > 0;
+    let is_eligible =
+        |node: &LayoutNode| node.desired_state == DesiredState::In && node.weight_milli > 0;
     let is_none_eligible = !nodes.iter().any(is_eligible);
     let eligible = || (0..).zip(nodes).filter(|(_, node)| is_none_eligible || is_eligible(node));
     let mut zones: Vec<_> = eligible().map(|(_, node)| node.zone.as_str()).collect();
@@ -135,9 +136,12 @@ fn carry_over(
     };
     let positions: Vec<u16> = previous.nodes.iter().map(position).collect();
     let carry = |(slot, list): (usize, &Vec<u16>)| {
-        let is_released = |index: usize, at: u16| full.can_release(slot, index, previous.nodes[usize::from(at)].id);
-        let keep =
-            |(index, &at): (usize, &u16)| if is_released(index, at) { empty } else { positions[usize::from(at)] };
+        let is_released = |index: usize, at: u16| {
+            full.can_release(slot, index, previous.nodes[usize::from(at)].id)
+        };
+        let keep = |(index, &at): (usize, &u16)| {
+            if is_released(index, at) { empty } else { positions[usize::from(at)] }
+        };
         let kept = list.iter().enumerate().map(keep);
         kept.chain(std::iter::repeat(empty)).take(width).collect()
     };

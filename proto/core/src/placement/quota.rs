@@ -22,10 +22,17 @@ pub(crate) fn quotas(nodes: &[EligibleNode], slots: u64, held: &[Vec<u64>]) -> V
     prefixes.collect()
 }
 
-fn prefix_quotas(nodes: &[EligibleNode], slots: u64, length: u64, held: &[u64], before: &[u64]) -> Vec<u64> {
+fn prefix_quotas(
+    nodes: &[EligibleNode],
+    slots: u64,
+    length: u64,
+    held: &[u64],
+    before: &[u64],
+) -> Vec<u64> {
     let shares = shares(nodes, slots, length);
     // A longer prefix has at least the slots of a shorter one, also after rounding.
-    let mut quotas: Vec<u64> = shares.iter().zip(before).map(|(share, &before)| share.whole.max(before)).collect();
+    let mut quotas: Vec<u64> =
+        shares.iter().zip(before).map(|(share, &before)| share.whole.max(before)).collect();
     let mut order: Vec<usize> = (0..nodes.len()).collect();
     let keeps = |at: usize| held[at] > shares[at].whole;
     order.sort_by_key(|&at| (!keeps(at), std::cmp::Reverse(shares[at].remainder), at));
@@ -67,7 +74,8 @@ fn shares(nodes: &[EligibleNode], slots: u64, length: u64) -> Vec<Share> {
         let free = || nodes.iter().zip(&capped).filter(|(_, capped)| !**capped);
         let weights: u64 = free().map(|(node, _)| u64::from(node.weight_milli)).sum::<u64>().max(1);
         let is_over = |node: &EligibleNode| left * u64::from(node.weight_milli) > slots * weights;
-        let over: Vec<bool> = nodes.iter().zip(&capped).map(|(node, capped)| !capped && is_over(node)).collect();
+        let over: Vec<bool> =
+            nodes.iter().zip(&capped).map(|(node, capped)| !capped && is_over(node)).collect();
         if !over.contains(&true) {
             let share = |(node, capped): (&EligibleNode, &bool)| match capped {
                 true => Share { whole: slots, remainder: 0 },

@@ -10,11 +10,16 @@ const VIRTUAL_NODES_MAX: u32 = 10 * VIRTUAL_NODES;
 
 /// For each slot the eligible nodes in order of preference: as a walk along the ring meets them, from the point where
 /// the slot's part of the key space begins.
-pub(crate) fn preference_lists(nodes: &[LayoutNode], eligible: &[EligibleNode], slots: usize) -> Vec<Vec<u16>> {
+pub(crate) fn preference_lists(
+    nodes: &[LayoutNode],
+    eligible: &[EligibleNode],
+    slots: usize,
+) -> Vec<Vec<u16>> {
     let id = |node: &EligibleNode| nodes[usize::from(node.node_index)].id.0;
     let rings: Vec<_> = eligible.iter().map(|node| points(id(node), node.weight_milli)).collect();
     let walk = |point: u64| {
-        let mut met: Vec<(u64, u16)> = rings.iter().map(|ring| distance(ring, point)).zip(0..).collect();
+        let mut met: Vec<(u64, u16)> =
+            rings.iter().map(|ring| distance(ring, point)).zip(0..).collect();
         met.sort_unstable();
         met.into_iter().map(|(_, node)| node).collect()
     };
@@ -25,13 +30,16 @@ pub(crate) fn preference_lists(nodes: &[LayoutNode], eligible: &[EligibleNode], 
 /// How many virtual nodes a node of this weight has.
 #[must_use]
 pub fn virtual_nodes(weight_milli: u32) -> u64 {
-    let count = u64::from(VIRTUAL_NODES) * u64::from(weight_milli) / u64::from(DEFAULT_WEIGHT_MILLI);
+    let count =
+        u64::from(VIRTUAL_NODES) * u64::from(weight_milli) / u64::from(DEFAULT_WEIGHT_MILLI);
     count.clamp(1, VIRTUAL_NODES_MAX.into())
 }
 
 /// The sorted points of a node's virtual nodes.
 fn points(node: u64, weight_milli: u32) -> Vec<u64> {
-    let point = |virtual_node: u64| Hash::of(&[node.to_be_bytes(), virtual_node.to_be_bytes()].concat()).leading_u64();
+    let point = |virtual_node: u64| {
+        Hash::of(&[node.to_be_bytes(), virtual_node.to_be_bytes()].concat()).leading_u64()
+    };
     let mut points: Vec<_> = (0..virtual_nodes(weight_milli)).map(point).collect();
     points.sort_unstable();
     points

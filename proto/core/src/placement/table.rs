@@ -32,7 +32,15 @@ impl SlotTable {
         let zone_max = (1..=width).map(|length| length.div_ceil(zone_count)).collect();
         let zones = nodes.iter().map(|node| node.zone).chain([usize::MAX]).collect();
         let excess = excess(nodes, &lists, width);
-        Self { unassigned: unassigned(nodes), zones, zone_count, zone_max, previous: lists.clone(), lists, excess }
+        Self {
+            unassigned: unassigned(nodes),
+            zones,
+            zone_count,
+            zone_max,
+            previous: lists.clone(),
+            lists,
+            excess,
+        }
     }
 
     pub(crate) fn width(&self) -> usize {
@@ -65,7 +73,8 @@ impl SlotTable {
         if self.zone_count == 1 {
             return crowding;
         }
-        for (index, &node) in list.iter().enumerate().filter(|(_, node)| **node != self.unassigned) {
+        for (index, &node) in list.iter().enumerate().filter(|(_, node)| **node != self.unassigned)
+        {
             let nth = 1 + list[..index].iter().filter(|&&other| zone(other) == zone(node)).count();
             for (crowding, max) in crowding.iter_mut().zip(&self.zone_max).skip(index) {
                 *crowding += i64::from(nth > *max);
@@ -79,7 +88,12 @@ impl SlotTable {
     pub(crate) fn avoidable_crowding(&self, length: usize) -> i64 {
         let crowding: i64 = self.lists.iter().map(|list| self.crowding(list)[length - 1]).sum();
         let mut held = vec![0; self.zone_count];
-        for node in self.lists.iter().flat_map(|list| &list[..length]).filter(|node| **node != self.unassigned) {
+        for node in self
+            .lists
+            .iter()
+            .flat_map(|list| &list[..length])
+            .filter(|node| **node != self.unassigned)
+        {
             held[self.zones[usize::from(*node)]] += 1;
         }
         let room = self.lists.len() * self.zone_max[length - 1];
@@ -89,7 +103,12 @@ impl SlotTable {
 
     /// The crowding of a slot's prefixes, and how many of its places would differ from the previous table, after giving
     /// a place to a node.
-    pub(crate) fn after(&self, slot: usize, index: usize, node: u16) -> ([i64; SLOT_NODES_MAX], i64) {
+    pub(crate) fn after(
+        &self,
+        slot: usize,
+        index: usize,
+        node: u16,
+    ) -> ([i64; SLOT_NODES_MAX], i64) {
         let mut list = [self.unassigned; SLOT_NODES_MAX];
         let list = &mut list[..self.lists[slot].len()];
         list.copy_from_slice(&self.lists[slot]);
@@ -97,7 +116,11 @@ impl SlotTable {
             list[other] = list[index];
         }
         list[index] = node;
-        let moved = list.iter().zip(&self.previous[slot]).map(|(now, before)| i64::from(now != before)).sum();
+        let moved = list
+            .iter()
+            .zip(&self.previous[slot])
+            .map(|(now, before)| i64::from(now != before))
+            .sum();
         (self.crowding(list), moved)
     }
 
@@ -124,7 +147,8 @@ impl SlotTable {
             for index in 0..self.width() {
                 if self.lists[slot][index] == self.unassigned {
                     let free = (0..self.unassigned).filter(|node| !self.lists[slot].contains(node));
-                    let neediest = free.max_by_key(|&node| Reverse((self.excess(index, node), node)));
+                    let neediest =
+                        free.max_by_key(|&node| Reverse((self.excess(index, node), node)));
                     neediest.inspect(|&node| self.put(slot, index, node));
                 }
             }
@@ -140,12 +164,14 @@ fn excess(nodes: &[EligibleNode], lists: &[Vec<u16>], width: usize) -> Vec<Vec<i
     }
     let within = |length: usize, at: usize| held[..length].iter().map(|held| held[at]).sum();
     let prefixes = |length| (0..nodes.len()).map(|at| within(length, at)).collect();
-    let quotas = quota::quotas(nodes, lists.len() as u64, &(1..=width).map(prefixes).collect::<Vec<_>>());
+    let quotas =
+        quota::quotas(nodes, lists.len() as u64, &(1..=width).map(prefixes).collect::<Vec<_>>());
     let quota = |index: usize, at: usize| match index.checked_sub(1) {
         _ if at == nodes.len() => 0,
         Some(shorter) => quotas[index][at] - quotas[shorter][at],
         None => quotas[index][at],
     };
-    let excess = |index: usize, at: usize| held[index][at].cast_signed() - quota(index, at).cast_signed();
+    let excess =
+        |index: usize, at: usize| held[index][at].cast_signed() - quota(index, at).cast_signed();
     (0..width).map(|index| (0..=nodes.len()).map(|at| excess(index, at)).collect()).collect()
 }

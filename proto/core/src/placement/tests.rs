@@ -15,7 +15,12 @@ const MOVED_MAX_ZONES: f64 = 1.8;
 const CROWDED_MAX: f64 = 0.02;
 
 fn node(id: u64, zone: u64, weight_milli: u32) -> LayoutNode {
-    LayoutNode { id: NodeId(id), zone: format!("z{zone}"), weight_milli, desired_state: DesiredState::In }
+    LayoutNode {
+        id: NodeId(id),
+        zone: format!("z{zone}"),
+        weight_milli,
+        desired_state: DesiredState::In,
+    }
 }
 
 /// `n` equal nodes, spread over zones in turn.
@@ -35,8 +40,9 @@ fn held(layout: &Layout, length: usize) -> Vec<usize> {
 /// The share of the slots that each node should hold within a prefix, by bisection.
 fn shares(layout: &Layout, length: usize) -> Vec<f64> {
     let slots = layout.slots.len() as f64;
-    let weight =
-        |node: &LayoutNode| if node.desired_state == DesiredState::In { f64::from(node.weight_milli) } else { 0.0 };
+    let weight = |node: &LayoutNode| {
+        if node.desired_state == DesiredState::In { f64::from(node.weight_milli) } else { 0.0 }
+    };
     let of = |factor: f64| layout.nodes.iter().map(move |node| (factor * weight(node)).min(slots));
     let (mut low, mut high) = (0.0, 10.0 * slots);
     for _ in 0..100 {
@@ -57,7 +63,9 @@ fn crowded(layout: &Layout, length: usize) -> (usize, usize) {
     for list in &layout.slots {
         for (index, at) in list[..length].iter().enumerate() {
             *zones.entry(zone(at)).or_default() += 1;
-            crowded += usize::from(list[..index].iter().filter(|other| zone(other) == zone(at)).count() >= max);
+            crowded += usize::from(
+                list[..index].iter().filter(|other| zone(other) == zone(at)).count() >= max,
+            );
         }
     }
     let room = max * layout.slots.len();
@@ -82,14 +90,20 @@ fn moved(before: &Layout, after: &Layout, length: usize) -> usize {
 fn reindexed(before: &Layout, after: &Layout) -> usize {
     let other_index = |slot: usize| {
         let (was, is) = (ids(before, slot, SLOT_NODES_MAX), ids(after, slot, SLOT_NODES_MAX));
-        is.iter().enumerate().filter(|(index, id)| was.contains(id) && was.get(*index) != Some(id)).count()
+        is.iter()
+            .enumerate()
+            .filter(|(index, id)| was.contains(id) && was.get(*index) != Some(id))
+            .count()
     };
     (0..after.slots.len()).map(other_index).sum()
 }
 
 fn check(layout: &Layout) {
     assert_eq!(layout.check(), Ok(()));
-    let eligible = layout.nodes.iter().filter(|node| node.desired_state == DesiredState::In && node.weight_milli > 0);
+    let eligible = layout
+        .nodes
+        .iter()
+        .filter(|node| node.desired_state == DesiredState::In && node.weight_milli > 0);
     let eligible: Vec<_> = eligible.collect();
     let width = layout.slots[0].len();
     assert_eq!(width, eligible.len().min(SLOT_NODES_MAX));
@@ -97,11 +111,22 @@ fn check(layout: &Layout) {
     for length in 1..=width {
         let held = held(layout, length);
         for (held, share) in held.iter().zip(shares(layout, length)) {
-            assert!((*held as f64 - share).abs() < 1.01, "{held} slots of {share} in prefix {length}");
+            assert!(
+                (*held as f64 - share).abs() < 1.01,
+                "{held} slots of {share} in prefix {length}"
+            );
         }
         let (crowded, forced) = crowded(layout, length);
-        let most = if is_even { forced as f64 } else { forced as f64 + CROWDED_MAX * layout.slots.len() as f64 };
-        assert!(crowded as f64 <= most, "{crowded} for {forced} in prefix {length} of {:?}", layout.nodes);
+        let most = if is_even {
+            forced as f64
+        } else {
+            forced as f64 + CROWDED_MAX * layout.slots.len() as f64
+        };
+        assert!(
+            crowded as f64 <= most,
+            "{crowded} for {forced} in prefix {length} of {:?}",
+            layout.nodes
+        );
     }
 }
 
@@ -134,7 +159,8 @@ fn draining_and_zero_weight_nodes_get_no_slots() {
     let mut nodes = equal(4, 1);
     nodes[1].desired_state = DesiredState::Draining;
     nodes[2].weight_milli = 0;
-    let layout = compute_layout(Epoch(1), Some(&compute_layout(Epoch(1), None, equal(4, 1))), nodes.clone());
+    let layout =
+        compute_layout(Epoch(1), Some(&compute_layout(Epoch(1), None, equal(4, 1))), nodes.clone());
     check(&layout);
     assert_eq!(held(&layout, 2), [4096, 0, 0, 4096]);
     for node in &mut nodes {
@@ -155,7 +181,8 @@ enum Change {
 }
 
 fn change() -> impl Strategy<Value = Change> {
-    let state = prop_oneof![Just(DesiredState::In), Just(DesiredState::Draining), Just(DesiredState::Out)];
+    let state =
+        prop_oneof![Just(DesiredState::In), Just(DesiredState::Draining), Just(DesiredState::Out)];
     prop_oneof![
         4 => (0u64..3, 0usize..3).prop_map(|(zone, weight)| Change::Join { zone, weight }),
         1 => (0usize..9).prop_map(|at| Change::Leave { at }),
@@ -217,10 +244,15 @@ fn tables_match_earlier_releases() {
         layouts
     };
     let (one, three) = (grown(1), grown(3));
-    let without_n4 =
-        compute_layout(Epoch(8), one.last(), equal(7, 1).into_iter().filter(|node| node.id.0 != 4).collect());
-    let weighted =
-        [500, 1_000, 1_500, 2_000, 8_000, 16_000].into_iter().zip(1..).map(|(weight, id)| node(id, id % 2, weight));
+    let without_n4 = compute_layout(
+        Epoch(8),
+        one.last(),
+        equal(7, 1).into_iter().filter(|node| node.id.0 != 4).collect(),
+    );
+    let weighted = [500, 1_000, 1_500, 2_000, 8_000, 16_000]
+        .into_iter()
+        .zip(1..)
+        .map(|(weight, id)| node(id, id % 2, weight));
     let weighted = compute_layout(Epoch(1), None, weighted.collect());
     assert_eq!(
         [digest(&one), digest(&three), digest(&[without_n4]), digest(&[weighted])],
@@ -241,10 +273,13 @@ fn full_node_releases_unwritten_slots_first() {
     };
     // With three replicas: slots that have the full node in their first three places and did not before.
     let unwritten = |layout: &Layout| {
-        let is_new = |slot: &usize| ids(layout, *slot, 3).contains(&full) && !ids(&older, *slot, 3).contains(&full);
+        let is_new = |slot: &usize| {
+            ids(layout, *slot, 3).contains(&full) && !ids(&older, *slot, 3).contains(&full)
+        };
         (0..layout.slots.len()).filter(is_new).count()
     };
-    let full_nodes = FullNodes { nodes: BTreeSet::from([full]), layouts_in_use: vec![older.clone()] };
+    let full_nodes =
+        FullNodes { nodes: BTreeSet::from([full]), layouts_in_use: vec![older.clone()] };
     assert!(unwritten(&previous) > 0);
     for weight_milli in [740, 700, 600] {
         let layout = next(weight_milli, &full_nodes);

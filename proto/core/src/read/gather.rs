@@ -100,14 +100,16 @@ pub async fn read_group(
         let Some((request, result)) = in_flight.next().await else { continue };
         read.handle_response(request, response(&result));
         match result {
-            Ok(bytes) => {
-                read.identical_members(request.member).for_each(|member| members[member] = Some(bytes.clone()))
-            }
+            Ok(bytes) => read
+                .identical_members(request.member)
+                .for_each(|member| members[member] = Some(bytes.clone())),
             Err(error) => {
                 match &error {
-                    FetchError::Corrupt(_) => {
-                        source.report_corrupt(request.node, asset, group.members[request.member].hash)
-                    }
+                    FetchError::Corrupt(_) => source.report_corrupt(
+                        request.node,
+                        asset,
+                        group.members[request.member].hash,
+                    ),
                     FetchError::Absent(_) => {}
                     FetchError::Unavailable(_) => unavailable.push(request.node),
                 }
@@ -123,7 +125,10 @@ pub async fn read_group(
         } else {
             ErrorCode::Integrity
         };
-        let lost = wanted.iter().find(|member| members[**member].is_none()).map(|member| &group.members[*member]);
+        let lost = wanted
+            .iter()
+            .find(|member| members[**member].is_none())
+            .map(|member| &group.members[*member]);
         let name = lost.map(|chunk| chunk.hash.short()).unwrap_or_default();
         Failure { why: errors, ..Failure::new(code, format!("no intact copy of chunk {name}")) }
     });
@@ -146,11 +151,15 @@ async fn rebuild_missing(
     wanted: &[usize],
     members: &[Option<Bytes>],
 ) -> Option<Vec<Option<Bytes>>> {
-    let missing: Vec<_> = wanted.iter().copied().filter(|member| members[*member].is_none()).collect();
+    let missing: Vec<_> =
+        wanted.iter().copied().filter(|member| members[*member].is_none()).collect();
     let (group, mut members) = (group.clone(), members.to_vec());
     let compute = move || {
         let rebuilt = group.rebuild(&members, &missing).ok()?;
-        missing.into_iter().zip(rebuilt).for_each(|(member, bytes)| members[member] = Some(bytes.into()));
+        missing
+            .into_iter()
+            .zip(rebuilt)
+            .for_each(|(member, bytes)| members[member] = Some(bytes.into()));
         Some(members)
     };
     source.run_blocking(compute).await.flatten()

@@ -68,10 +68,17 @@ pub struct GroupRead {
 impl GroupRead {
     #[must_use]
     pub fn new(group: &ChunkGroup, wanted: &[usize], known: &ReadContext<'_>) -> Self {
-        let first = |chunk: &ChunkRef| group.members.iter().position(|other| other.hash == chunk.hash).unwrap_or(0);
+        let first = |chunk: &ChunkRef| {
+            group.members.iter().position(|other| other.hash == chunk.hash).unwrap_or(0)
+        };
         let first: Vec<_> = group.members.iter().map(first).collect();
         let plan = |member| ReadPlan::new(group, member, known);
-        let member = |member| MemberRead { plan: plan(member), asked_count: 0, pending: None, is_held: false };
+        let member = |member| MemberRead {
+            plan: plan(member),
+            asked_count: 0,
+            pending: None,
+            is_held: false,
+        };
         let mut read = Self {
             data_count: group.data_count,
             members: (0..group.members.len()).map(member).collect(),
@@ -93,7 +100,9 @@ impl GroupRead {
     /// The caller sent this request before without success: it is not repeated.
     pub fn exclude(&mut self, request: MemberRequest) {
         let MemberRead { plan, asked_count, .. } = &mut self.members[self.first[request.member]];
-        if let Some(at) = (*asked_count..plan.nodes.len()).find(|at| plan.nodes[*at] == request.node) {
+        if let Some(at) =
+            (*asked_count..plan.nodes.len()).find(|at| plan.nodes[*at] == request.node)
+        {
             plan.nodes.remove(at);
             plan.likely_count -= usize::from(at < plan.likely_count);
         }
@@ -153,7 +162,12 @@ impl GroupRead {
     /// The members that are the same chunk as this one, itself included.
     pub fn identical_members(&self, member: usize) -> impl Iterator<Item = usize> + use<> {
         let first = self.first[member];
-        self.first.clone().into_iter().enumerate().filter(move |(_, of)| *of == first).map(|(at, _)| at)
+        self.first
+            .clone()
+            .into_iter()
+            .enumerate()
+            .filter(move |(_, of)| *of == first)
+            .map(|(at, _)| at)
     }
 
     /// Requests that were answered with a corrupt copy.
@@ -176,9 +190,13 @@ impl GroupRead {
     /// Requests wanted members, and others if no node is left for the wanted ones, until that can be enough.
     fn add_requests(&mut self, requests: &mut Vec<MemberRequest>) {
         while !self.can_succeed() {
-            let wanted = self.wanted.iter().find(|member| self.next_node(**member).is_some()).copied();
+            let wanted =
+                self.wanted.iter().find(|member| self.next_node(**member).is_some()).copied();
             let other = || self.best_other().filter(|_| !self.is_inconsistent);
-            let Some(request) = wanted.or_else(other).and_then(|member| self.request(member)) else { break };
+            let Some(request) = wanted.or_else(other).and_then(|member| self.request(member))
+            else {
+                break;
+            };
             requests.push(request);
         }
     }

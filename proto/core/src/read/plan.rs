@@ -30,14 +30,17 @@ impl ReadPlan {
         let hash = group.members[member].hash;
         // Identical members are one chunk, so any of their locations will do.
         let is_identical = |other: &usize| group.members[*other].hash == hash;
-        let indexes: Vec<_> =
-            (0..group.members.len()).filter(is_identical).flat_map(|member| group.location_indexes(member)).collect();
+        let indexes: Vec<_> = (0..group.members.len())
+            .filter(is_identical)
+            .flat_map(|member| group.location_indexes(member))
+            .collect();
         let assigned = |layout: &Layout| {
             let nodes = layout.nodes_for(&group.key, group.width);
             indexes.iter().filter_map(|index| nodes.get(*index).copied()).collect::<Vec<_>>()
         };
         let misplaced = known.misplaced.iter().filter(|replica| replica.chunk == hash);
-        let oldest = if injected!(OldEpochNotRead) { known.layouts.len().saturating_sub(1) } else { 0 };
+        let oldest =
+            if injected!(OldEpochNotRead) { known.layouts.len().saturating_sub(1) } else { 0 };
         let layouts = &known.layouts[oldest..];
         let mut holders = layouts.first().map(assigned).unwrap_or_default();
         holders.extend(misplaced.filter_map(|replica| replica.handoff));

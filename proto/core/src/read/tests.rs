@@ -30,9 +30,15 @@ fn chunk(name: u8) -> ChunkRef {
 fn read_plan_lists_every_node_once_in_order() {
     let layouts = [layout(1, &[2, 1]), layout(2, &[3, 2])];
     let nodes: Vec<_> = (1..=6).map(NodeId).collect();
-    let handoff = MisplacedReplica { chunk: chunk(0).hash, location: NodeId(1), handoff: Some(NodeId(4)) };
+    let handoff =
+        MisplacedReplica { chunk: chunk(0).hash, location: NodeId(1), handoff: Some(NodeId(4)) };
     let others = MisplacedReplica { chunk: chunk(1).hash, handoff: Some(NodeId(5)), ..handoff };
-    let known = ReadContext { layouts: &layouts, nodes: &nodes, unavailable: &[], misplaced: &[handoff, others] };
+    let known = ReadContext {
+        layouts: &layouts,
+        nodes: &nodes,
+        unavailable: &[],
+        misplaced: &[handoff, others],
+    };
     let plan = ReadPlan::new(&ChunkGroup::replicated(chunk(0), 2), 0, &known);
     assert_eq!((plan.nodes, plan.likely_count), ([2, 1, 4, 3, 5, 6].map(NodeId).to_vec(), 4));
     let plan = ReadPlan::new(
@@ -71,7 +77,8 @@ const NODES: u64 = 7;
 
 fn model() -> impl Strategy<Value = Model> {
     let names = prop::collection::vec(0u8..12, 1..=3);
-    let slots = prop::collection::vec(Just((1..=NODES + 1).collect::<Vec<_>>()).prop_shuffle(), 1..=3);
+    let slots =
+        prop::collection::vec(Just((1..=NODES + 1).collect::<Vec<_>>()).prop_shuffle(), 1..=3);
     let group = (names, any::<bool>(), 1u8..=3);
     let node = || (1..=NODES).prop_map(NodeId);
     let copies = prop::collection::vec((node(), any::<Index>(), prop::bool::weighted(0.7)), 0..12);
@@ -136,7 +143,9 @@ impl Model {
     }
 
     fn is_anywhere(&self, member: usize) -> bool {
-        self.nodes.iter().any(|node| self.response(MemberRequest { member, node: *node }) == MemberResponse::Got)
+        self.nodes
+            .iter()
+            .any(|node| self.response(MemberRequest { member, node: *node }) == MemberResponse::Got)
     }
 }
 
@@ -220,5 +229,9 @@ fn held_members_are_not_fetched_and_inconsistent_stripes_not_used() {
     read.handle_response(request(4, 5), MemberResponse::Got);
     assert_eq!(read.next_step(), ReadStep::Rebuild);
     read.mark_inconsistent();
-    assert_eq!(read.next_step(), ReadStep::Request(vec![request(1, 1)]), "another node may have it");
+    assert_eq!(
+        read.next_step(),
+        ReadStep::Request(vec![request(1, 1)]),
+        "another node may have it"
+    );
 }

@@ -48,10 +48,15 @@ pub(crate) fn watch(world: &Arc<World>, sides: u64, lasts: Duration) {
     }
     for side in 0..2 {
         let machines = world.machines();
-        let mut active_machines =
-            machines.iter().filter(|machine| crate::net::side(sides, Endpoint::Machine(machine.at)) == side);
-        let Some(minority) = active_machines.find_map(|machine| Minority::of(world, machine)) else { continue };
-        let probe = (PROBES..PROBES + SIDES).find(|probe| crate::net::side(sides, Endpoint::Client(*probe)) == side);
+        let mut active_machines = machines
+            .iter()
+            .filter(|machine| crate::net::side(sides, Endpoint::Machine(machine.at)) == side);
+        let Some(minority) = active_machines.find_map(|machine| Minority::of(world, machine))
+        else {
+            continue;
+        };
+        let probe = (PROBES..PROBES + SIDES)
+            .find(|probe| crate::net::side(sides, Endpoint::Client(*probe)) == side);
         let Some(probe) = probe else { continue };
         let of = Arc::clone(world);
         world.kernel.after(NOTICED, move || {
@@ -66,7 +71,8 @@ impl Minority {
         let running = machine.node().filter(|node| node.store().is_some())?;
         let (node, process) = (running.id(), running.process());
         let faults = world.oracle.counts().faults;
-        Some(Self { machine: Arc::clone(machine), node, process, faults }).filter(|minority| minority.holds(world))
+        Some(Self { machine: Arc::clone(machine), node, process, faults })
+            .filter(|minority| minority.holds(world))
     }
 
     /// Whether nothing has changed that allows it to answer.
@@ -84,10 +90,12 @@ impl Minority {
         let video = promised.unwrap_or_else(|| VideoId::from_random([1; 16]));
         let ask = |request| world.call(client.end, self.machine.at, request, ANSWER_MAX);
         let unused = ClientId(Uuid::from_u128(world.oracle.next_session().into()));
-        let write = Request::Order { client: None, command: Command::ClientOpen { client: unused } };
+        let write =
+            Request::Order { client: None, command: Command::ClientOpen { client: unused } };
         let read = |consistency| Request::VideoInfo { video, consistency };
         let chunk = self.some_chunk(world);
-        let chunk_read = chunk.map(|key| Request::Get { to: self.node, asset: key.asset, chunk: key.hash });
+        let chunk_read =
+            chunk.map(|key| Request::Get { to: self.node, asset: key.asset, chunk: key.hash });
         for (what, request) in [
             ("a write", Some(write)),
             ("a read", Some(read(Consistency::Linearizable))),
@@ -99,9 +107,14 @@ impl Minority {
                 return;
             }
             let is_allowed = !matches!(request, Request::Order { .. })
-                && !matches!(request, Request::VideoInfo { consistency: Consistency::Linearizable, .. });
+                && !matches!(
+                    request,
+                    Request::VideoInfo { consistency: Consistency::Linearizable, .. }
+                );
             let answer = ask(request).await;
-            world.trace.say(|| format!("{} asks {} without a majority for {what}", client.end, self.node));
+            world
+                .trace
+                .say(|| format!("{} asks {} without a majority for {what}", client.end, self.node));
             let is_as_promised = match &answer {
                 Ok(Reply::Ordered(Err(refused)) | Reply::VideoInfo(Err(refused))) => {
                     !is_allowed && is_no_quorum(refused)
@@ -111,7 +124,10 @@ impl Minority {
             };
             let is_gone = what == "a chunk" && chunk != self.some_chunk(world);
             if !is_as_promised && !is_gone && self.holds(world) {
-                world.violated("AVL-1", format!("{} without a majority, {what}: {answer:?}", self.node));
+                world.violated(
+                    "AVL-1",
+                    format!("{} without a majority, {what}: {answer:?}", self.node),
+                );
             }
         }
     }
@@ -119,8 +135,11 @@ impl Minority {
     /// An intact chunk on one of its disks.
     fn some_chunk(&self, world: &World) -> Option<ChunkKey> {
         let drives = self.machine.drives();
-        let list = |drive: &Drive| drive.reader.as_ref().map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
-        let keys: Vec<_> = drives.iter().filter(|drive| drive.is_sound()).filter_map(list).flatten().collect();
+        let list = |drive: &Drive| {
+            drive.reader.as_ref().map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX))
+        };
+        let keys: Vec<_> =
+            drives.iter().filter(|drive| drive.is_sound()).filter_map(list).flatten().collect();
         drop(drives);
         let copies = Replicas::of(world);
         keys.into_iter().find(|key| copies.is_sure(self.node, key.asset, key.hash))

@@ -30,9 +30,13 @@ impl PlaybackStart {
             Some((view.current_epoch().ok()??, view.asset(asset.asset).ok()??.version))
         });
         let faults = world.oracle.faults();
-        let (before, during): (Vec<_>, Vec<_>) = faults.iter().partition(|(at, _)| *at < self.began);
-        let Some((_, away)) = self.well.filter(|(placed, _)| Some(*placed) == as_before) else { return };
-        let is_alone = away + during.len() <= 1 && before.iter().chain(&during).all(|(_, fault)| takes_a_node(fault));
+        let (before, during): (Vec<_>, Vec<_>) =
+            faults.iter().partition(|(at, _)| *at < self.began);
+        let Some((_, away)) = self.well.filter(|(placed, _)| Some(*placed) == as_before) else {
+            return;
+        };
+        let is_alone = away + during.len() <= 1
+            && before.iter().chain(&during).all(|(_, fault)| takes_a_node(fault));
         if is_alone && world.net.is_calm() {
             let what = format!("video {} stalls with no faults but {during:?}", self.video.short());
             world.violated("AVL-2", what);
@@ -63,7 +67,8 @@ fn well(world: &Arc<World>, video: VideoId) -> Option<((Epoch, Version), usize)>
             && asset.pending.is_none()
             && asset.placement_epoch == epoch
             && !asset.has_misplaced_replicas();
-        (is_placed && outlives_one(&view, &asset, &copies)).then_some(((epoch, asset.version), away))
+        (is_placed && outlives_one(&view, &asset, &copies))
+            .then_some(((epoch, asset.version), away))
     })
 }
 

@@ -11,7 +11,10 @@ use crate::{replica::Replica, world::World};
 /// A linearizable read that started at `began` did not show the video.
 pub(crate) fn not_shown(world: &World, video: VideoId, began: Duration) {
     if world.oracle.is_shown(video, began) {
-        world.violated("CON-1", format!("video {} is missing after it was acknowledged", video.short()));
+        world.violated(
+            "CON-1",
+            format!("video {} is missing after it was acknowledged", video.short()),
+        );
     }
 }
 

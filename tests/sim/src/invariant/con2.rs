@@ -7,6 +7,9 @@ use crate::world::World;
 
 pub(crate) fn applied(world: &World, node: NodeId, index: u64, digest: u64) {
     if world.log.change(index).map(|change| change.digest) != Some(digest) {
-        world.violated("CON-2", format!("the state of {node} after entry {index} differs from other nodes"));
+        world.violated(
+            "CON-2",
+            format!("the state of {node} after entry {index} differs from other nodes"),
+        );
     }
 }

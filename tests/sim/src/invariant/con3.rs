@@ -37,7 +37,11 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica) {
         for (id, ViewCounts { answered, unknown }) in world.oracle.views() {
             let Ok(Some(video)) = view.video(id) else { continue };
             if !(answered..=answered + unknown).contains(&video.views) {
-                let what = format!("{} views of {}: {answered} counted, {unknown} unknown", video.views, id.short());
+                let what = format!(
+                    "{} views of {}: {answered} counted, {unknown} unknown",
+                    video.views,
+                    id.short()
+                );
                 world.violated("CON-3", what);
             }
         }

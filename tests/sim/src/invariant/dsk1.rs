@@ -17,7 +17,10 @@ use crate::{
 pub(crate) fn taken(world: &World, machine: &Machine, key: &ChunkKey) {
     if !machine.lists(key) {
         let (hash, asset) = (key.hash.short(), key.asset);
-        world.violated("DSK-1", format!("m{} acknowledges {hash} of {asset}, but does not list it", machine.at));
+        world.violated(
+            "DSK-1",
+            format!("m{} acknowledges {hash} of {asset}, but does not list it", machine.at),
+        );
     }
 }
 
@@ -35,21 +38,29 @@ pub(crate) fn opened(
     let hidden: BTreeSet<ChunkKey> = drive.hidden.keys().copied().collect();
     let gone: BTreeSet<ChunkKey> = before.union(&hidden).filter(is_gone).copied().collect();
     // a failed delete may take effect, even as late as the repair of the disk
-    let in_doubt = before.union(&hidden).filter(|key| former.is_some_and(|former| former.is_suspect(key)));
+    let in_doubt =
+        before.union(&hidden).filter(|key| former.is_some_and(|former| former.is_suspect(key)));
     drive.dropping.extend(in_doubt.copied());
     if is_blind {
         let now = world.kernel.now();
         // if it was written again meanwhile, it is hidden from now
-        let since = |key: &ChunkKey| drive.hidden.get(key).copied().filter(|_| !before.contains(key)).unwrap_or(now);
+        let since = |key: &ChunkKey| {
+            drive.hidden.get(key).copied().filter(|_| !before.contains(key)).unwrap_or(now)
+        };
         drive.hidden = gone.iter().map(|key| (*key, since(key))).collect();
         return;
     }
     drive.hidden.clear();
     let dropping = std::mem::take(&mut drive.dropping);
     for key in gone {
-        let is_excused = drive.rotted_at(&key).is_some() || dropping.contains(&key) || drive.dropped.contains(&key);
+        let is_excused = drive.rotted_at(&key).is_some()
+            || dropping.contains(&key)
+            || drive.dropped.contains(&key);
         if !is_excused {
-            world.violated("DSK-1", format!("m{machine} {:?} lost {} of {}", drive.dir, key.hash.short(), key.asset));
+            world.violated(
+                "DSK-1",
+                format!("m{machine} {:?} lost {} of {}", drive.dir, key.hash.short(), key.asset),
+            );
         }
     }
 }

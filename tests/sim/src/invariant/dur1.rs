@@ -15,7 +15,13 @@ use super::replicas::{Replicas, groups, live, with_view};
 use crate::{replica::Replica, world::World};
 
 /// A part is committed, so its groups are on a quorum, apart from hardware faults.
-pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, version: Version, part: &[u8]) {
+pub(crate) fn part_named(
+    world: &Arc<World>,
+    after: &Replica,
+    asset: AssetId,
+    version: Version,
+    part: &[u8],
+) {
     let copies = Replicas::of(world);
     with_view(after, |view| {
         let (Ok(Some(record)), Ok(part)) = (view.asset(asset), Part::decode(part)) else { return };
@@ -30,7 +36,8 @@ pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, ve
             let placed = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash));
             let of_group = |chunk| group.members.iter().any(|member| member.hash == chunk);
             for (node, chunk) in placed.chain(handoffs.filter(|(_, chunk)| of_group(*chunk))) {
-                let counts = copies.has(node, asset, chunk) || copies.is_excused(&view, node, asset, chunk);
+                let counts =
+                    copies.has(node, asset, chunk) || copies.is_excused(&view, node, asset, chunk);
                 if counts && !nodes.contains(&node) {
                     nodes.push(node);
                 }
@@ -38,7 +45,8 @@ pub(crate) fn part_named(world: &Arc<World>, after: &Replica, asset: AssetId, ve
             let quorum = quorum(&group, layout.width());
             if nodes.len() < quorum {
                 let chunk = group.members[0].hash.short();
-                let what = format!("{chunk} of {asset} is on {nodes:?}, but the quorum is {quorum}");
+                let what =
+                    format!("{chunk} of {asset} is on {nodes:?}, but the quorum is {quorum}");
                 world.violated("DUR-1", what);
             }
         }
@@ -52,8 +60,10 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) 
                 let members = copies.members(asset.id, &group);
                 if members < group.data_count {
                     let chunk = group.members[0].hash.short();
-                    let what =
-                        format!("{members} members are left of {chunk} of {}, {} needed", asset.id, group.data_count);
+                    let what = format!(
+                        "{members} members are left of {chunk} of {}, {} needed",
+                        asset.id, group.data_count
+                    );
                     world.violated("DUR-1", what);
                 }
             }

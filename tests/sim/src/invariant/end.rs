@@ -23,9 +23,13 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
     let copies = Replicas::of(world);
     let mut left = Vec::new();
     let active_machines = world.active_machines();
-    let idle = active_machines.iter().filter(|machine| machine.node().is_none_or(|node| node.store().is_none()));
+    let idle = active_machines
+        .iter()
+        .filter(|machine| machine.node().is_none_or(|node| node.store().is_none()));
     left.extend(idle.map(|machine| format!("m{} does not serve", machine.at)));
-    let is_removed = |node| with_view(truth, |view| view.node(node).ok().flatten().is_some_and(|node| node.removed));
+    let is_removed = |node| {
+        with_view(truth, |view| view.node(node).ok().flatten().is_some_and(|node| node.removed))
+    };
     let removed = active_machines.iter().filter(|machine| machine.id().is_some_and(is_removed));
     left.extend(removed.map(|machine| format!("m{} is removed and still votes", machine.at)));
     if !world.log.leader().is_some_and(|(leader, term)| world.confirms(leader, term)) {
@@ -33,10 +37,12 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
     }
     with_view(truth, |view| {
         let uploads = view.uploads(None, PAGE_ITEMS_MAX).unwrap_or_default();
-        let open = uploads
-            .iter()
-            .filter(|upload| matches!(upload.phase, UploadPhase::Received { .. } | UploadPhase::Stored { .. }));
-        left.extend(open.map(|upload| format!("upload {} is not finished: {:?}", upload.id.short(), upload.phase)));
+        let open = uploads.iter().filter(|upload| {
+            matches!(upload.phase, UploadPhase::Received { .. } | UploadPhase::Stored { .. })
+        });
+        left.extend(open.map(|upload| {
+            format!("upload {} is not finished: {:?}", upload.id.short(), upload.phase)
+        }));
         let current = view.current_epoch().ok().flatten().unwrap_or_default();
         for asset in live(&view) {
             let id = asset.id;
@@ -55,9 +61,12 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
             let Ok(Some(layout)) = view.layout(current) else { continue };
             left.extend(otherwise(&view, &asset, layout.width()));
             for group in groups(&view, &asset) {
-                let missing =
-                    group.replica_locations(&layout).filter(|(node, chunk)| !copies.has(*node, id, chunk.hash));
-                left.extend(missing.map(|(node, chunk)| format!("{node} is missing {} of {id}", chunk.hash.short())));
+                let missing = group
+                    .replica_locations(&layout)
+                    .filter(|(node, chunk)| !copies.has(*node, id, chunk.hash));
+                left.extend(missing.map(|(node, chunk)| {
+                    format!("{node} is missing {} of {id}", chunk.hash.short())
+                }));
             }
         }
     });
@@ -68,8 +77,11 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 
 /// An asset that is not stored as requested.
 fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String> {
-    let (policy, views, now) =
-        (RedundancyPolicy::from_settings(*view).ok()?, total_views(*view, asset.id).ok()?, view.cluster_time().ok()?);
+    let (policy, views, now) = (
+        RedundancyPolicy::from_settings(*view).ok()?,
+        total_views(*view, asset.id).ok()?,
+        view.cluster_time().ok()?,
+    );
     let desired = desired_scheme(asset, views, now, &policy, room).scheme;
     let is_otherwise = asset.is_finished() && desired != asset.scheme;
     is_otherwise.then(|| format!("{} has scheme {} instead of {desired}", asset.id, asset.scheme))

@@ -19,21 +19,32 @@ use crate::{
 /// A node answers with these bytes.
 pub(crate) fn served(world: &World, machine: usize, chunk: ChunkHash, bytes: &[u8]) {
     if Hash::of(bytes) != chunk {
-        world.violated("INT-1", format!("m{machine} serves bytes that do not match {}", chunk.short()));
+        world.violated(
+            "INT-1",
+            format!("m{machine} serves bytes that do not match {}", chunk.short()),
+        );
     }
 }
 
 /// A disk read a replica from the device and found it valid.
 pub(crate) fn verified(world: &World, machine: &Machine, rot: Option<Rot>) {
     if let Some(Rot { key: ChunkKey { hash, asset }, .. }) = rot {
-        world.violated("INT-1", format!("m{} has read {} of {asset}, which is corrupt", machine.at, hash.short()));
+        world.violated(
+            "INT-1",
+            format!("m{} has read {} of {asset}, which is corrupt", machine.at, hash.short()),
+        );
     }
 }
 
 /// A disk stored a chunk, or already has it according to its page cache.
 pub(crate) fn taken(world: &World, machine: &Machine, rot: Option<Rot>) {
-    if let Some(Rot { key: ChunkKey { hash, asset }, .. }) = rot.filter(|rot| rot.kind != RotKind::FlippedBelowCache) {
-        world.violated("INT-1", format!("m{} has {} of {asset} already, which is corrupt", machine.at, hash.short()));
+    if let Some(Rot { key: ChunkKey { hash, asset }, .. }) =
+        rot.filter(|rot| rot.kind != RotKind::FlippedBelowCache)
+    {
+        world.violated(
+            "INT-1",
+            format!("m{} has {} of {asset} already, which is corrupt", machine.at, hash.short()),
+        );
     }
 }
 
@@ -42,15 +53,23 @@ pub(crate) fn taken(world: &World, machine: &Machine, rot: Option<Rot>) {
 pub(crate) fn tracks(world: &World, video: VideoId, promise: &Promise, tracks: &[Track]) {
     let kept = promise.keeps_original.then(|| ORIGINAL_TRACK.to_owned());
     let made = promise.file.tracks().into_iter().map(str::to_owned);
-    let (named, expected): (Vec<_>, Vec<_>) =
-        (tracks.iter().map(|track| track.name.clone()).collect(), kept.into_iter().chain(made).collect());
+    let (named, expected): (Vec<_>, Vec<_>) = (
+        tracks.iter().map(|track| track.name.clone()).collect(),
+        kept.into_iter().chain(made).collect(),
+    );
     if named != expected && named != [ORIGINAL_TRACK] {
-        world.violated("INT-1", format!("video {} has {named:?} and not {expected:?}", video.short()));
+        world.violated(
+            "INT-1",
+            format!("video {} has {named:?} and not {expected:?}", video.short()),
+        );
     }
 }
 
 pub(crate) fn read(world: &World, video: VideoId, file: MediaFile, track: &str, bytes: &[u8]) {
     if file.bytes(track).is_none_or(|file| file != bytes) {
-        world.violated("INT-1", format!("{track} of video {} is not what was uploaded", video.short()));
+        world.violated(
+            "INT-1",
+            format!("{track} of video {} is not what was uploaded", video.short()),
+        );
     }
 }

@@ -20,6 +20,9 @@ pub(crate) fn version_committed(world: &Arc<World>, after: &Replica, asset: Asse
         view.asset(asset).ok().flatten().map_or(0, |asset| asset.missing_replicas + asset.handoffs)
     });
     if missing_count > 0 {
-        world.violated("MIG-1", format!("a version of {asset} is current, and {missing_count} members are missing"));
+        world.violated(
+            "MIG-1",
+            format!("a version of {asset} is current, and {missing_count} members are missing"),
+        );
     }
 }

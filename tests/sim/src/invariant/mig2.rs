@@ -21,10 +21,17 @@ pub(crate) fn dropped(world: &World, node: NodeId, key: &ChunkKey) {
     let needs_it = with_view(&world.log.truth(), |view| {
         let asset = view.asset(key.asset).ok()??;
         let pending = asset.pending?;
-        asset.tracks.iter().any(|track| names(&view, &asset, pending, track, node, key)).then_some(pending)
+        asset
+            .tracks
+            .iter()
+            .any(|track| names(&view, &asset, pending, track, node, key))
+            .then_some(pending)
     });
     if let Some(PendingVersion { version, .. }) = needs_it {
-        world.violated("MIG-2", format!("{node} drops {} of {}, which {version} needs", key.hash.short(), key.asset));
+        world.violated(
+            "MIG-2",
+            format!("{node} drops {} of {}, which {version} needs", key.hash.short(), key.asset),
+        );
     }
 }
 
@@ -38,10 +45,11 @@ fn names(
     key: &ChunkKey,
 ) -> bool {
     let Ok(Some(layout)) = view.layout(pending.epoch) else { return false };
-    let part = |no| view.part(asset.id, pending.version, asset.ballot, &track.name, no).ok().flatten();
+    let part =
+        |no| view.part(asset.id, pending.version, asset.ballot, &track.name, no).ok().flatten();
     let parts = (0..).map_while(part).filter_map(|part| Part::decode(&part).ok());
     let groups = parts.flat_map(|part| part.groups(asset.id, pending.scheme).collect::<Vec<_>>());
-    groups
-        .into_iter()
-        .any(|group| group.replica_locations(&layout).any(|(at, chunk)| (at, chunk.hash) == (node, key.hash)))
+    groups.into_iter().any(|group| {
+        group.replica_locations(&layout).any(|(at, chunk)| (at, chunk.hash) == (node, key.hash))
+    })
 }

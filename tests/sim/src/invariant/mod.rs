@@ -46,11 +46,19 @@ pub struct Violation {
 
 /// Whether a check of this entry needs the state before it.
 pub(crate) fn matters(command: &Command) -> bool {
-    !matches!(command, Command::ClientOpen { .. } | Command::ClientClose { .. } | Command::Housekeep { .. })
+    !matches!(
+        command,
+        Command::ClientOpen { .. } | Command::ClientClose { .. } | Command::Housekeep { .. }
+    )
 }
 
 /// An entry was committed.
-pub(crate) fn committed(world: &Arc<World>, after: &Replica, entry: &CommandEntry, response: &Response) {
+pub(crate) fn committed(
+    world: &Arc<World>,
+    after: &Replica,
+    entry: &CommandEntry,
+    response: &Response,
+) {
     if response.clone().into_result().is_err() {
         return;
     }

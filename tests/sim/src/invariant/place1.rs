@@ -25,30 +25,47 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) 
 
 /// A part is committed: no node has two members of a group. Repeated chunks of a part are ignored, because they cannot
 /// be distinguished.
-pub(crate) fn part_named(world: &World, after: &Replica, asset: AssetId, version: Version, part: &[u8]) {
+pub(crate) fn part_named(
+    world: &World,
+    after: &Replica,
+    asset: AssetId,
+    version: Version,
+    part: &[u8],
+) {
     with_view(after, |view| {
         let (Ok(Some(record)), Ok(part)) = (view.asset(asset), Part::decode(part)) else { return };
         let is_current = record.version == version;
         if let Some(what) = miscounted(&view, &record).filter(|_| is_current) {
             world.violated("PLACE-1", what);
         }
-        let Some(layout) = view.layout(record.placement_epoch).ok().flatten().filter(|_| is_current) else {
+        let Some(layout) =
+            view.layout(record.placement_epoch).ok().flatten().filter(|_| is_current)
+        else {
             return;
         };
         let groups: Vec<_> = part.groups(asset, record.scheme).collect();
-        let all: Vec<_> = groups.iter().flat_map(|group| group.replica_locations(&layout)).collect();
+        let all: Vec<_> =
+            groups.iter().flat_map(|group| group.replica_locations(&layout)).collect();
         let is_of_one = |row: &&MisplacedReplica| {
             all.iter().filter(|at| at.0 == row.location && at.1.hash == row.chunk).count() == 1
         };
         for group in &groups {
-            let placed: Vec<_> = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
-            let rows =
-                part.misplaced.iter().filter(|row| placed.contains(&(row.location, row.chunk))).filter(is_of_one);
+            let placed: Vec<_> =
+                group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
+            let rows = part
+                .misplaced
+                .iter()
+                .filter(|row| placed.contains(&(row.location, row.chunk)))
+                .filter(is_of_one);
             let handoffs: Vec<_> = rows.filter_map(|row| row.handoff).collect();
             for (at, node) in handoffs.iter().enumerate() {
-                let is_twice = handoffs[..at].contains(node) || placed.iter().any(|(place, _)| place == node);
+                let is_twice =
+                    handoffs[..at].contains(node) || placed.iter().any(|(place, _)| place == node);
                 if is_twice {
-                    world.violated("PLACE-1", format!("{node} has two members of a group of {asset}"));
+                    world.violated(
+                        "PLACE-1",
+                        format!("{node} has two members of a group of {asset}"),
+                    );
                 }
             }
         }
@@ -59,27 +76,40 @@ pub(crate) fn part_named(world: &World, after: &Replica, asset: AssetId, version
 fn miscounted(view: &View<'_>, asset: &AssetRecord) -> Option<String> {
     let rows = misplaced_rows(view, asset.id);
     let handoffs = rows.iter().filter(|row| row.handoff.is_some()).count() as u64;
-    let (listed, counted) = ((handoffs, rows.len() as u64 - handoffs), (asset.handoffs, asset.missing_replicas));
+    let (listed, counted) =
+        ((handoffs, rows.len() as u64 - handoffs), (asset.handoffs, asset.missing_replicas));
     // when all are at their locations, the list is removed step by step
     let is_right = counted == listed || asset.is_finished() && counted == (0, 0);
-    (!is_right).then(|| format!("{} counts {counted:?} misplaced members, and lists {rows:?}", asset.id))
+    (!is_right)
+        .then(|| format!("{} counts {counted:?} misplaced members, and lists {rows:?}", asset.id))
 }
 
 /// The misplaced replicas of one asset or of all.
-pub(super) fn misplaced(state: &Replica, copies: &Replicas<'_>, of: Option<AssetId>) -> Vec<String> {
+pub(super) fn misplaced(
+    state: &Replica,
+    copies: &Replicas<'_>,
+    of: Option<AssetId>,
+) -> Vec<String> {
     let mut found = Vec::new();
     with_view(state, |view| {
         for asset in live(&view).into_iter().filter(|asset| of.is_none_or(|of| of == asset.id)) {
             let Ok(Some(layout)) = view.layout(asset.placement_epoch) else {
-                found.push(format!("{} is placed by {}, which is forgotten", asset.id, asset.placement_epoch));
+                found.push(format!(
+                    "{} is placed by {}, which is forgotten",
+                    asset.id, asset.placement_epoch
+                ));
                 continue;
             };
             let misplaced_rows = misplaced_rows(&view, asset.id);
-            let is_missing =
-                |node, chunk| !copies.has(node, asset.id, chunk) && !copies.is_excused(&view, node, asset.id, chunk);
+            let is_missing = |node, chunk| {
+                !copies.has(node, asset.id, chunk)
+                    && !copies.is_excused(&view, node, asset.id, chunk)
+            };
             for group in groups(&view, &asset) {
                 for (node, chunk) in group.replica_locations(&layout) {
-                    let is_recorded = misplaced_rows.iter().any(|row| row.location == node && row.chunk == chunk.hash);
+                    let is_recorded = misplaced_rows
+                        .iter()
+                        .any(|row| row.location == node && row.chunk == chunk.hash);
                     if !is_recorded && is_missing(node, chunk.hash) {
                         found.push(format!(
                             "{node} is missing {} of {} by {}",

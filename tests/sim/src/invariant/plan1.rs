@@ -31,8 +31,12 @@ pub(crate) fn accepted(world: &World, command: &Command) {
 }
 
 pub(crate) fn placed(world: &World, after: &Replica, asset: AssetId) {
-    let pending = with_view(after, |view| view.asset(asset).ok().flatten().and_then(|asset| asset.pending));
+    let pending =
+        with_view(after, |view| view.asset(asset).ok().flatten().and_then(|asset| asset.pending));
     if let Some(pending) = pending {
-        world.violated("PLAN-2", format!("{asset} was placed while {} of it is pending", pending.version));
+        world.violated(
+            "PLAN-2",
+            format!("{asset} was placed while {} of it is pending", pending.version),
+        );
     }
 }

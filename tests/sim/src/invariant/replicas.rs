@@ -49,13 +49,20 @@ impl<'a> Replicas<'a> {
     #[must_use]
     pub fn is_sure(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> bool {
         let key = ChunkKey { hash: chunk, asset };
-        self.machine(node).is_some_and(|machine| machine.drives().iter().any(|drive| drive.is_sure(&key)))
+        self.machine(node)
+            .is_some_and(|machine| machine.drives().iter().any(|drive| drive.is_sure(&key)))
     }
 
     /// Whether a replica is missing because of a hardware fault or an operator who gave the node up, since the node
     /// last confirmed it.
     #[must_use]
-    pub fn is_excused(&self, view: &View<'_>, node: NodeId, asset: AssetId, chunk: ChunkHash) -> bool {
+    pub fn is_excused(
+        &self,
+        view: &View<'_>,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> bool {
         let key = ChunkKey { hash: chunk, asset };
         let confirmation = self.world.oracle.confirmation(node, key);
         let is_since = |last_damage: Option<Duration>, confirmation| {
@@ -95,10 +102,15 @@ pub(crate) fn groups(view: &View<'_>, asset: &AssetRecord) -> Vec<ChunkGroup> {
 }
 
 /// The misplaced and missing replicas of an asset.
-pub(crate) fn misplaced_rows(view: &View<'_>, asset: AssetId) -> Vec<vs_core::manifest::MisplacedReplica> {
+pub(crate) fn misplaced_rows(
+    view: &View<'_>,
+    asset: AssetId,
+) -> Vec<vs_core::manifest::MisplacedReplica> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
-        let page = view.misplaced_replicas(asset, after.as_ref(), vs_core::limit::PAGE_ITEMS_MAX).unwrap_or_default();
+        let page = view
+            .misplaced_replicas(asset, after.as_ref(), vs_core::limit::PAGE_ITEMS_MAX)
+            .unwrap_or_default();
         let Some(last) = page.last() else { return all };
         after = Some(*last);
         all.extend(page);

@@ -12,7 +12,10 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica) {
     with_view(truth, |view| {
         for video in view.videos(None, PAGE_ITEMS_MAX).unwrap_or_default() {
             if view.asset_id_state(video.asset) == Ok(AssetIdState::Dead) {
-                world.violated("SHOW-1", format!("video {} shows {}, which is dead", video.id.short(), video.asset));
+                world.violated(
+                    "SHOW-1",
+                    format!("video {} shows {}, which is dead", video.id.short(), video.asset),
+                );
             }
         }
     });

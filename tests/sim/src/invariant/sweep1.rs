@@ -13,7 +13,11 @@ pub(crate) fn garbage(world: &World, truth: &Replica) -> Vec<String> {
         let Ok(Some(layout)) = view.layout(current) else { return };
         for asset in live(&view) {
             for group in groups(&view, &asset) {
-                placed.extend(group.replica_locations(&layout).map(|(node, chunk)| (node, asset.id, chunk.hash)));
+                placed.extend(
+                    group
+                        .replica_locations(&layout)
+                        .map(|(node, chunk)| (node, asset.id, chunk.hash)),
+                );
             }
         }
     });
@@ -21,11 +25,14 @@ pub(crate) fn garbage(world: &World, truth: &Replica) -> Vec<String> {
     for machine in world.active_machines() {
         let Some(node) = machine.id() else { continue };
         for drive in machine.drives().iter() {
-            let listed = drive.reader.iter().flat_map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
+            let listed = drive
+                .reader
+                .iter()
+                .flat_map(|reader| reader.list(&(0..=u64::MAX), None, usize::MAX));
             let garbage = listed.filter(|key| !placed.contains(&(node, key.asset, key.hash)));
-            found.extend(
-                garbage.map(|key| format!("{node} holds {} of {}, which is garbage", key.hash.short(), key.asset)),
-            );
+            found.extend(garbage.map(|key| {
+                format!("{node} holds {} of {}, which is garbage", key.hash.short(), key.asset)
+            }));
         }
     }
     found

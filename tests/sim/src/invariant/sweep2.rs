@@ -10,7 +10,8 @@ use crate::world::World;
 pub(crate) fn decided(world: &World, node: NodeId, key: &ChunkKey, decided_at: u64) {
     let sent = world.oracle.sent_to(node, key.asset);
     if sent > decided_at {
-        let what = format!("{node} starts gc of {} as of {decided_at}, but has seen {sent}", key.asset);
+        let what =
+            format!("{node} starts gc of {} as of {decided_at}, but has seen {sent}", key.asset);
         world.violated("SWEEP-2", what);
     }
 }
@@ -20,7 +21,9 @@ pub(crate) fn dropped(world: &World, node: NodeId, key: &ChunkKey, decided_at: u
     let index = world.oracle.dropped(node, *key);
     if index > decided_at {
         let (hash, asset) = (key.hash.short(), key.asset);
-        let what = format!("{node} drops {hash} of {asset} as of {decided_at}, but confirmed it at {index}");
+        let what = format!(
+            "{node} drops {hash} of {asset} as of {decided_at}, but confirmed it at {index}"
+        );
         world.violated("SWEEP-2", what);
     }
 }

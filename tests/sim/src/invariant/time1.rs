@@ -5,6 +5,9 @@ use crate::world::World;
 pub(crate) fn ticked(world: &World, now_ms: u64) {
     let passed_ms = crate::node::millis(world.kernel.now());
     if now_ms > passed_ms {
-        world.violated("TIME-1", format!("{now_ms} ms of cluster time have passed, but {passed_ms} ms of real time"));
+        world.violated(
+            "TIME-1",
+            format!("{now_ms} ms of cluster time have passed, but {passed_ms} ms of real time"),
+        );
     }
 }

@@ -36,7 +36,9 @@ const FAULT_POLL: Duration = Duration::from_secs(1);
 impl World {
     /// Starts a node on a machine without one.
     pub(crate) fn start_node(self: &Arc<Self>, at: usize) {
-        let Some(machine) = self.machine(at).filter(|machine| machine.node().is_none() && !machine.is_retired()) else {
+        let Some(machine) =
+            self.machine(at).filter(|machine| machine.node().is_none() && !machine.is_retired())
+        else {
             return;
         };
         machine.set_power(true);
@@ -59,7 +61,8 @@ impl World {
         let mut asked = 0;
         loop {
             let command = Command::NodeJoin { key: machine.kept().key, spec: spec(&machine) };
-            let members: Vec<_> = self.machines().iter().filter(|other| other.at != machine.at).cloned().collect();
+            let members: Vec<_> =
+                self.machines().iter().filter(|other| other.at != machine.at).cloned().collect();
             let Some(other) = members.get(asked % members.len().max(1)) else { return };
             asked += 1;
             let order = Request::Order { client: None, command };
@@ -119,7 +122,11 @@ impl Node {
         let known = state.view().dirs_of(self.id).unwrap_or_default();
         drop(state);
         let ids = loop {
-            let update = Command::NodeUpdate { node: self.id, spec: spec(&self.machine), dirs: specs.clone() };
+            let update = Command::NodeUpdate {
+                node: self.id,
+                spec: spec(&self.machine),
+                dirs: specs.clone(),
+            };
             match self.propose(update).await {
                 Ok(Response::Node { dirs, .. }) => break dirs,
                 Ok(refused) => {
@@ -127,7 +134,9 @@ impl Node {
                     return;
                 }
                 Err(_) => {
-                    let id = |spec: &DirSpec| known.iter().find(|dir| dir.key == spec.key).map(|dir| dir.id);
+                    let id = |spec: &DirSpec| {
+                        known.iter().find(|dir| dir.key == spec.key).map(|dir| dir.id)
+                    };
                     if let Some(ids) = specs.iter().map(id).collect::<Option<Vec<_>>>() {
                         break ids;
                     }
@@ -140,10 +149,19 @@ impl Node {
             let is_repaired = specs.iter().any(|spec| spec.key == key && spec.fault_cleared);
             dir.is_some_and(|dir| dir.uncleared_fault().is_some()) && !is_repaired
         };
-        let dirs: Vec<_> =
-            ids.iter().enumerate().filter_map(|(at, id)| self.open(at, *id, faulty(specs[at].key))).collect();
+        let dirs: Vec<_> = ids
+            .iter()
+            .enumerate()
+            .filter_map(|(at, id)| self.open(at, *id, faulty(specs[at].key)))
+            .collect();
         let rng = Stream::of(self.world.seed(), &format!("disks of {}", self.process_name()));
-        let store = Arc::new(Store::new(Arc::clone(&self.world), Arc::clone(&self.machine), self.id, dirs, rng));
+        let store = Arc::new(Store::new(
+            Arc::clone(&self.world),
+            Arc::clone(&self.machine),
+            self.id,
+            dirs,
+            rng,
+        ));
         if self.store.set(Arc::clone(&store)).is_err() {
             return;
         }
@@ -157,7 +175,8 @@ impl Node {
         self.world.begin(self.process, Arc::clone(&self).report_disk_faults());
         let node = Arc::clone(&self);
         self.world.begin(self.process, async move {
-            keep_indexing(&*node, |asset, why| node.say(|| format!("index of {asset}: {why}"))).await
+            keep_indexing(&*node, |asset, why| node.say(|| format!("index of {asset}: {why}")))
+                .await
         });
         self.begin_background();
     }
@@ -172,7 +191,8 @@ impl Node {
         let drive = &mut drives[at];
         (drive.dir, drive.repaired) = (Some(id), false);
         drive.opened += 1;
-        let mut rng = Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
+        let mut rng =
+            Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
         let config = EngineConfig {
             failed_fsync,
             superblock_bytes_max: self.world.shape().superblock_bytes,
@@ -184,10 +204,14 @@ impl Node {
         let former = drive.reader.take();
         match Engine::open(drive.disk.clone(), config) {
             Ok((engine, recovery)) => {
-                recovery.findings.iter().for_each(|finding| self.say(|| format!("{id}: {finding}")));
+                recovery
+                    .findings
+                    .iter()
+                    .for_each(|finding| self.say(|| format!("{id}: {finding}")));
                 // a sync that fails during the open has the same effect
                 is_blind |= engine.read_only_reason().is_some();
-                let maintenance_state = maintenance_state(&self.world, drive, self.world.wall_ms(self.machine.at));
+                let maintenance_state =
+                    maintenance_state(&self.world, drive, self.world.wall_ms(self.machine.at));
                 let dir = Dir::new(id, at, engine, self.kernel().now(), maintenance_state);
                 drive.reader = Some(dir.reader.clone());
                 dsk1::opened(&self.world, self.machine.at, drive, former.as_ref(), is_blind);

@@ -24,7 +24,8 @@ impl Node {
         let mut watched: BTreeSet<AssetId> = BTreeSet::new();
         loop {
             let delay = self.snapshot().view().setting(SettingName::DropDelay);
-            let delay = Duration::from_millis(delay.unwrap_or(SettingName::DropDelay.default_value()));
+            let delay =
+                Duration::from_millis(delay.unwrap_or(SettingName::DropDelay.default_value()));
             match planner.next_step(self.kernel().now(), delay) {
                 GcStep::Wait(wait) => {
                     self.keep_watching(&mut watched, &planner);
@@ -47,7 +48,11 @@ impl Node {
                     store.random_pause().await;
                     for (key, outcome) in store.delete_garbage(&keys, decided_at).await {
                         self.say(|| {
-                            format!("gc of {} {} as of {decided_at}: {outcome:?}", key.asset, key.hash.short())
+                            format!(
+                                "gc of {} {} as of {decided_at}: {outcome:?}",
+                                key.asset,
+                                key.hash.short()
+                            )
                         });
                     }
                 }
@@ -69,10 +74,13 @@ impl Node {
     }
 
     async fn ask(&self, planner: &mut GcPlanner) {
-        let Ok((state, index)) = self.read_at().await else { return planner.abort_pass(self.kernel().now()) };
+        let Ok((state, index)) = self.read_at().await else {
+            return planner.abort_pass(self.kernel().now());
+        };
         let now = self.kernel().now();
-        let answered = NodeRetention::new(state.view(), self.id)
-            .and_then(|keeper| planner.apply_needed_chunks(index, |asset| keeper.needed_chunks(asset), now));
+        let answered = NodeRetention::new(state.view(), self.id).and_then(|keeper| {
+            planner.apply_needed_chunks(index, |asset| keeper.needed_chunks(asset), now)
+        });
         if answered.is_err() {
             planner.abort_pass(now);
         }

@@ -11,7 +11,10 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    cluster::{ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent, Unavailable},
+    cluster::{
+        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent,
+        Unavailable,
+    },
     meta::{
         Command, LayoutCache,
         table::{ClientId, LeaderTerm, Response},
@@ -47,7 +50,9 @@ impl Node {
     async fn await_leader(&self, until: Duration) -> KnownLeader {
         loop {
             match self.known_leader() {
-                KnownLeader::Nobody if self.kernel().now() < until => self.kernel().sleep(POLL_INTERVAL).await,
+                KnownLeader::Nobody if self.kernel().now() < until => {
+                    self.kernel().sleep(POLL_INTERVAL).await
+                }
                 known_leader => return known_leader,
             }
         }
@@ -65,14 +70,19 @@ impl Node {
         loop {
             let attempt = match self.await_leader(leaderless_until).await {
                 KnownLeader::Me(_) => self.propose_here(client, command.clone()).await,
-                KnownLeader::Other(leader) => self.forward(leader, client, command.clone(), until).await,
+                KnownLeader::Other(leader) => {
+                    self.forward(leader, client, command.clone(), until).await
+                }
                 KnownLeader::Nobody => return Err(no_quorum()),
             };
             match attempt {
                 Ok(response) => return Ok(response),
                 Err(_) if self.kernel().now() < until => self.kernel().sleep(PAUSE).await,
                 Err(_) => {
-                    return Err(Unavailable(Failure::new(ErrorCode::Timeout, "the outcome is unknown")));
+                    return Err(Unavailable(Failure::new(
+                        ErrorCode::Timeout,
+                        "the outcome is unknown",
+                    )));
                 }
             }
         }
@@ -87,7 +97,8 @@ impl Node {
     ) -> Result<Response, NotProposed> {
         let Some(machine) = self.machine_of(leader) else { return Err(NotProposed::NotLeader) };
         let within = until.saturating_sub(self.kernel().now());
-        let asked = self.world.call(self.end(), machine, Request::Propose { client, command }, within);
+        let asked =
+            self.world.call(self.end(), machine, Request::Propose { client, command }, within);
         let deposed = async {
             while self.known_leader() == KnownLeader::Other(leader) {
                 self.kernel().sleep(POLL_INTERVAL * 5).await;
@@ -118,7 +129,8 @@ impl Node {
             if let Some(index) = index {
                 let applied = self.applied.wait_for(|applied| *applied >= index);
                 let applied = self.kernel().timeout(until.saturating_sub(now), applied).await;
-                let slow = || Unavailable(Failure::new(ErrorCode::Timeout, "the state is far behind"));
+                let slow =
+                    || Unavailable(Failure::new(ErrorCode::Timeout, "the state is far behind"));
                 applied.ok_or_else(slow)?;
                 let state = self.snapshot();
                 let index = state.applied_index()?;
@@ -142,7 +154,12 @@ impl Node {
 }
 
 impl ChunkSource for Node {
-    async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
+    async fn get(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> Result<Bytes, FetchError> {
         let silent = |why: &str| FetchError::Unavailable(format!("{node} {why}"));
         let Some(machine) = self.machine_of(node) else { return Err(silent("has no address")) };
         let request = Request::Get { to: node, asset, chunk };
@@ -154,13 +171,17 @@ impl ChunkSource for Node {
         let Some(machine) = self.machine_of(node) else { return };
         let (world, end) = (Arc::clone(&self.world), self.end());
         self.world.begin(self.process, async move {
-            let check = Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };
+            let check =
+                Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };
             // the result does not matter
             drop(world.call(end, machine, check, CHECK_TIMEOUT).await);
         });
     }
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         Some(work())
     }
 }
@@ -169,8 +190,12 @@ impl ChunkSource for Node {
 pub(crate) fn got(node: NodeId, answer: Option<Reply>) -> Result<Bytes, FetchError> {
     match answer {
         Some(Reply::Got(Ok(bytes))) => Ok(bytes),
-        Some(Reply::Got(Err(Refused::Corrupt))) => Err(FetchError::Corrupt(format!("{node} has a bad copy"))),
-        Some(Reply::Got(Err(Refused::Absent))) => Err(FetchError::Absent(format!("{node} does not have it"))),
+        Some(Reply::Got(Err(Refused::Corrupt))) => {
+            Err(FetchError::Corrupt(format!("{node} has a bad copy")))
+        }
+        Some(Reply::Got(Err(Refused::Absent))) => {
+            Err(FetchError::Absent(format!("{node} does not have it")))
+        }
         _ => Err(FetchError::Unavailable(format!("{node} does not answer"))),
     }
 }
@@ -227,7 +252,9 @@ impl NodeHost for Node {
     async fn query_chunks(&self, question: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
         let ChunkQuery { node, asset, log_index: index, verify_data: deep } = question;
         let mut held = Vec::with_capacity(chunks.len());
-        let Some(machine) = self.machine_of(node) else { return vec![ReplicaState::Unknown; chunks.len()] };
+        let Some(machine) = self.machine_of(node) else {
+            return vec![ReplicaState::Unknown; chunks.len()];
+        };
         for some in chunks.chunks(if deep { READ_MAX } else { usize::MAX }) {
             let check = Request::Check { to: node, asset, chunks: some.to_vec(), index, deep };
             let answer = self.world.call(self.end(), machine, check, LOOK_TIMEOUT).await;

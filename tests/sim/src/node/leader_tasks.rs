@@ -62,14 +62,17 @@ impl Node {
     async fn housekeep(&self) {
         // not at once, so that videos are stored by both command versions
         let step = next_upgrade_step(&**self.replica().tables()).ok().flatten();
-        if let Some(step) = step.filter(|_| self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX) {
+        if let Some(step) =
+            step.filter(|_| self.now().as_secs() >= self.world.seed() % UPGRADE_DELAY_S_MAX)
+        {
             let _ = self.propose(step).await;
         }
         for _ in 0..STEPS_MAX {
             if !is_housekeeping_due(&**self.replica().tables()).unwrap_or(false) {
                 break;
             }
-            match self.propose(Command::Housekeep { limit: self.world.shape().step_records }).await {
+            match self.propose(Command::Housekeep { limit: self.world.shape().step_records }).await
+            {
                 Ok(Response::Housekept { more: true, .. }) => {}
                 _ => break,
             }
@@ -105,13 +108,20 @@ impl Node {
             NodeObservation { liveness, down_ms, has_reported: self.hears(node), usage }
         };
         let found = lock(&self.full_node_report).clone();
-        let Ok(Some(next)) = planner.plan_next(&state.view(), self.layouts(), seen, &found, self.now()) else { return };
+        let Ok(Some(next)) =
+            planner.plan_next(&state.view(), self.layouts(), seen, &found, self.now())
+        else {
+            return;
+        };
         let Ok(Some(current)) = self.layouts().current(&state.view()) else { return };
         let layout = match next {
             NextLayout::Reuse(layout) => layout,
-            NextLayout::Compute(nodes, relief) => {
-                placement::compute_layout_with_full_nodes(current.epoch.next(), Some(&current), nodes, &relief)
-            }
+            NextLayout::Compute(nodes, relief) => placement::compute_layout_with_full_nodes(
+                current.epoch.next(),
+                Some(&current),
+                nodes,
+                &relief,
+            ),
         };
         drop(state);
         self.say(|| format!("proposes {} of {:?}", layout.epoch, layout.nodes));
@@ -121,7 +131,9 @@ impl Node {
 
     fn update_voters(&self, members: &[ClusterMember]) {
         let grace_ms = self.snapshot().view().setting(SettingName::RepairGrace).unwrap_or(u64::MAX);
-        let Some(MembershipChange::SetVoters(voters)) = voters::next_membership_change(members, grace_ms) else {
+        let Some(MembershipChange::SetVoters(voters)) =
+            voters::next_membership_change(members, grace_ms)
+        else {
             return;
         };
         let Some(term) = self.leader_term() else { return };
@@ -139,7 +151,8 @@ impl Node {
         let applied = self.applied_indexes();
         let committed = self.committed.get();
         let records = state.view().all_nodes()?;
-        let known: BTreeSet<NodeId> = records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();
+        let known: BTreeSet<NodeId> =
+            records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);
             let has_role = record.is_some_and(|record| record.has_role(Role::Metadata));
@@ -156,7 +169,11 @@ impl Node {
                 is_caught_up: node == self.id || applied + LAG_MAX >= committed,
             }
         };
-        Ok(known.into_iter().map(member).filter(|member| member.is_eligible || member.is_voter).collect())
+        Ok(known
+            .into_iter()
+            .map(member)
+            .filter(|member| member.is_eligible || member.is_voter)
+            .collect())
     }
 
     /// Repairs, moves and migrations run on every node, and work where it leads.

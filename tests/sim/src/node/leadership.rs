@@ -33,12 +33,19 @@ impl Node {
         let leadership = self.leadership();
         if leadership.term.node != self.id {
             let is_heard = leadership.heard.is_some_and(|at| now.saturating_sub(at) <= SILENCE_MAX);
-            return if is_heard { KnownLeader::Other(leadership.term.node) } else { KnownLeader::Nobody };
+            return if is_heard {
+                KnownLeader::Other(leadership.term.node)
+            } else {
+                KnownLeader::Nobody
+            };
         }
         let voters = self.world.log.voters();
         let answers = |voter: &&NodeId| {
             **voter == self.id
-                || leadership.answered.get(voter).is_some_and(|at| now.saturating_sub(*at) <= SILENCE_MAX)
+                || leadership
+                    .answered
+                    .get(voter)
+                    .is_some_and(|at| now.saturating_sub(*at) <= SILENCE_MAX)
         };
         if voters.iter().filter(answers).count() > voters.len() / 2 {
             KnownLeader::Me(leadership.term)
@@ -103,7 +110,8 @@ impl Node {
             }
             for (other, machine) in others.clone() {
                 let node = Arc::clone(&self);
-                self.world.begin(self.process, async move { node.heartbeat(term, other, machine).await });
+                self.world
+                    .begin(self.process, async move { node.heartbeat(term, other, machine).await });
             }
             let until = self.kernel().sleep(HEARTBEAT_INTERVAL);
             let announce_commit = self.heartbeat.wait_for(move |now| *now != beats);
@@ -120,13 +128,18 @@ impl Node {
         let nodes = state.view().all_nodes().unwrap_or_default();
         let takes_part = |node: &NodeRecord| !node.removed || voters.contains(&node.id);
         let others = nodes.into_iter().filter(|node| node.id != self.id && takes_part(node));
-        others.filter_map(|node| Some((node.id, crate::machine::machine_at(&node.spec.addr)?))).collect()
+        others
+            .filter_map(|node| Some((node.id, crate::machine::machine_at(&node.spec.addr)?)))
+            .collect()
     }
 
     async fn heartbeat(self: Arc<Self>, term: LeaderTerm, other: NodeId, machine: usize) {
         let cluster = lock(&self.cluster).clone();
         let heartbeat = Request::Heartbeat { term, commit: self.committed.get(), cluster };
-        let answer = self.world.call(Endpoint::Machine(self.machine.at), machine, heartbeat, HEARTBEAT_TIMEOUT).await;
+        let answer = self
+            .world
+            .call(Endpoint::Machine(self.machine.at), machine, heartbeat, HEARTBEAT_TIMEOUT)
+            .await;
         let Ok(Reply::Heartbeat { term: theirs, applied, own }) = answer else { return };
         if own.id != other {
             return;
@@ -147,7 +160,12 @@ impl Node {
     }
 
     /// A heartbeat of the leader arrived.
-    pub(super) fn on_heartbeat(&self, term: LeaderTerm, commit: u64, cluster: Arc<ClusterView>) -> Reply {
+    pub(super) fn on_heartbeat(
+        &self,
+        term: LeaderTerm,
+        commit: u64,
+        cluster: Arc<ClusterView>,
+    ) -> Reply {
         let known = {
             let mut leadership = self.leadership();
             if term >= leadership.term {

@@ -4,10 +4,12 @@ use std::{sync::Arc, time::Duration};
 
 use vsd_core::{
     maintenance::{
-        CompactionConfig, MaintenanceAction, MaintenanceCheckpoint, MaintenanceConfig, MaintenanceEvent,
-        MaintenanceHost, MaintenanceState, ScrubConfig, run_maintenance,
+        CompactionConfig, MaintenanceAction, MaintenanceCheckpoint, MaintenanceConfig,
+        MaintenanceEvent, MaintenanceHost, MaintenanceState, ScrubConfig, run_maintenance,
     },
-    storage::{ChunkKey, Compaction, EngineReader, RetireError, Stats, WriteError, WriteOp, WriteOutcome},
+    storage::{
+        ChunkKey, Compaction, EngineReader, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
+    },
     testing::disk::SimDisk,
 };
 
@@ -49,7 +51,9 @@ impl Store {
             let now = self.world.kernel.now().saturating_sub(dir.opened);
             let mut state = lock(&dir.maintenance);
             match request {
-                MaintenanceRequest::Scrub => state.apply_scrub_action(MaintenanceAction::Start, now, wall_ms),
+                MaintenanceRequest::Scrub => {
+                    state.apply_scrub_action(MaintenanceAction::Start, now, wall_ms)
+                }
                 MaintenanceRequest::Compact => {
                     state.apply_compaction_action(MaintenanceAction::Start, Some(1), now, wall_ms)
                 }
@@ -93,14 +97,20 @@ impl MaintenanceHost for DirMaintenance {
         (self.dir.reader.stats_with_space(None), false)
     }
 
-    async fn read_chunks<T: Send>(&self, ask: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+    async fn read_chunks<T: Send>(
+        &self,
+        ask: impl FnOnce(&EngineReader<SimDisk>) -> T + Send,
+    ) -> T {
         self.store.take_half(self.dir.drive, READ_MAX).await;
         let answer = ask(&self.dir.reader);
         self.store.take_half(self.dir.drive, READ_MAX).await;
         answer
     }
 
-    async fn scan_superblocks<T: Send>(&self, look: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+    async fn scan_superblocks<T: Send>(
+        &self,
+        look: impl FnOnce(&EngineReader<SimDisk>) -> T + Send,
+    ) -> T {
         self.read_chunks(look).await
     }
 
@@ -131,6 +141,9 @@ impl MaintenanceHost for DirMaintenance {
     }
 
     fn on_event(&self, news: MaintenanceEvent<'_>) {
-        self.store.world.trace.say(|| format!("m{} {}: {news:?}", self.store.machine.at, self.dir.id));
+        self.store
+            .world
+            .trace
+            .say(|| format!("m{} {}: {news:?}", self.store.machine.at, self.dir.id));
     }
 }

@@ -31,17 +31,25 @@ const LOG_TIMEOUT: Duration = Duration::from_secs(10);
 impl Node {
     pub(crate) async fn serve(self: &Arc<Self>, request: Request) -> Reply {
         match request {
-            Request::Heartbeat { term, commit, cluster } => self.on_heartbeat(term, commit, cluster),
-            Request::Propose { client, command } => Reply::Proposed(self.propose_here(client, command).await),
+            Request::Heartbeat { term, commit, cluster } => {
+                self.on_heartbeat(term, commit, cluster)
+            }
+            Request::Propose { client, command } => {
+                Reply::Proposed(self.propose_here(client, command).await)
+            }
             Request::ReadIndex => Reply::Index(self.own_index()),
-            Request::Put { to, .. } | Request::Get { to, .. } | Request::Check { to, .. } if to != self.id => {
+            Request::Put { to, .. } | Request::Get { to, .. } | Request::Check { to, .. }
+                if to != self.id =>
+            {
                 Reply::Misdirected
             }
             Request::Put { asset, chunk, bytes, index, .. } => {
                 let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
                 store.on_newer_index(asset, index);
                 let stored = store.put(asset, chunk, bytes).await;
-                self.say(|| format!("stores {asset} {} at index {index}: {stored:?}", chunk.short()));
+                self.say(|| {
+                    format!("stores {asset} {} at index {index}: {stored:?}", chunk.short())
+                });
                 if stored.is_ok() {
                     let key = ChunkKey { hash: chunk, asset };
                     self.world.oracle.counted_on(self.id, key, index);
@@ -52,12 +60,15 @@ impl Node {
             Request::Get { asset, chunk, .. } => match self.store() {
                 Some(store) => {
                     let got = store.get(asset, chunk).await;
-                    got.iter().for_each(|bytes| int1::served(&self.world, self.machine.at, chunk, bytes));
+                    got.iter()
+                        .for_each(|bytes| int1::served(&self.world, self.machine.at, chunk, bytes));
                     Reply::Got(got)
                 }
                 None => Reply::Got(Err(Refused::Failed)),
             },
-            Request::Check { asset, chunks, index, deep, .. } => self.check(asset, &chunks, index, deep).await,
+            Request::Check { asset, chunks, index, deep, .. } => {
+                self.check(asset, &chunks, index, deep).await
+            }
             Request::Ping => Reply::Pong,
             Request::Begin(begin) => self.begin_upload(*begin).await,
             Request::Append { upload, file } => {
@@ -67,7 +78,9 @@ impl Node {
             Request::Finish { upload } => self.finish_upload(upload).await,
             Request::Upload { upload } => Reply::Upload(self.upload(upload).await),
             Request::Order { client, command } => Reply::Ordered(self.order(client, command).await),
-            Request::VideoInfo { video, consistency } => Reply::VideoInfo(self.video_info(video, consistency).await),
+            Request::VideoInfo { video, consistency } => {
+                Reply::VideoInfo(self.video_info(video, consistency).await)
+            }
             Request::Part { asset, version, ballot, track, no } => {
                 Reply::Part(self.part(asset, version, ballot, &track, no).await)
             }
@@ -126,19 +139,29 @@ impl Node {
             Err(error) => return Reply::Ordered(Err(error)),
         };
         let Ok(Some(record)) = state.view().upload(upload) else {
-            return Reply::Ordered(Err(Unavailable(Failure::new(ErrorCode::NotFound, "no such upload"))));
+            return Reply::Ordered(Err(Unavailable(Failure::new(
+                ErrorCode::NotFound,
+                "no such upload",
+            ))));
         };
         drop(state);
         let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };
         Reply::Ordered(self.propose(received).await)
     }
 
-    async fn upload(&self, upload: UploadId) -> Result<Option<Box<vsd_core::meta::table::UploadRecord>>, Unavailable> {
+    async fn upload(
+        &self,
+        upload: UploadId,
+    ) -> Result<Option<Box<vsd_core::meta::table::UploadRecord>>, Unavailable> {
         let state = self.linearizable_state().await?;
         Ok(state.view().upload(upload)?.map(Box::new))
     }
 
-    async fn order(&self, client: Option<(ClientId, u64)>, command: Command) -> Result<Response, Unavailable> {
+    async fn order(
+        &self,
+        client: Option<(ClientId, u64)>,
+        command: Command,
+    ) -> Result<Response, Unavailable> {
         self.propose_for(client, command).await
     }
 
@@ -152,13 +175,19 @@ impl Node {
             Consistency::Stale => self.local_state(),
         };
         let view = state.view();
-        let Some(record) = view.video(video)?.filter(|video| video.trashed.is_none()) else { return Ok(None) };
+        let Some(record) = view.video(video)?.filter(|video| video.trashed.is_none()) else {
+            return Ok(None);
+        };
         let Some(head) = view.head(record.asset)? else { return Ok(None) };
         let layouts = self.layouts().for_reader(&view, head.placement_epoch)?;
         let layouts = layouts.iter().map(|layout| (**layout).clone()).collect();
         let cluster = self.cluster_view();
-        let mut nodes: Vec<NodeId> =
-            view.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id).collect();
+        let mut nodes: Vec<NodeId> = view
+            .all_nodes()?
+            .into_iter()
+            .filter(|node| !node.removed)
+            .map(|node| node.id)
+            .collect();
         nodes.sort_unstable();
         let is_away = |node: &NodeId| cluster.node(*node).is_some_and(|node| !node.state.is_up());
         let away = nodes.iter().copied().filter(is_away).collect();
@@ -166,8 +195,16 @@ impl Node {
     }
 
     /// Parts never change, so any state that has it will do.
-    async fn part(&self, asset: AssetId, version: Version, ballot: Ballot, track: &str, no: u32) -> Option<Vec<u8>> {
-        let part = |state: &Snapshot| state.view().part(asset, version, ballot, track, no).ok().flatten();
+    async fn part(
+        &self,
+        asset: AssetId,
+        version: Version,
+        ballot: Ballot,
+        track: &str,
+        no: u32,
+    ) -> Option<Vec<u8>> {
+        let part =
+            |state: &Snapshot| state.view().part(asset, version, ballot, track, no).ok().flatten();
         match part(&self.local_state()) {
             Some(part) => Some(part),
             None => part(&self.linearizable_state().await.ok()?),

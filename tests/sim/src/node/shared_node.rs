@@ -10,7 +10,9 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    cluster::{ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, RepairEvent, Unavailable},
+    cluster::{
+        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, RepairEvent, Unavailable,
+    },
     meta::{
         Command, LayoutCache,
         table::{LeaderTerm, Response},
@@ -24,7 +26,12 @@ use crate::replica::Snapshot;
 pub(super) struct SharedNode(pub(super) Arc<Node>);
 
 impl ChunkSource for SharedNode {
-    async fn get(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
+    async fn get(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> Result<Bytes, FetchError> {
         self.0.get(node, asset, chunk).await
     }
 
@@ -32,7 +39,10 @@ impl ChunkSource for SharedNode {
         self.0.report_corrupt(node, asset, chunk);
     }
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         self.0.run_blocking(work).await
     }
 }

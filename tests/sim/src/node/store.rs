@@ -23,8 +23,8 @@ use vsd_core::{
     gc::fence::{DeleteDecision, GcFence},
     maintenance::MaintenanceState,
     storage::{
-        ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, Engine, EngineReader, Put, ReadOnlyReason, RetireError,
-        VerifiedChunk, WriteError, WriteOp, WriteOutcome,
+        ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, Engine, EngineReader, Put,
+        ReadOnlyReason, RetireError, VerifiedChunk, WriteError, WriteOp, WriteOutcome,
         directories::{DirCandidate, WritePreference, rank_dirs},
         replica_state,
     },
@@ -164,7 +164,13 @@ impl Dir {
 }
 
 impl Store {
-    pub(super) fn new(world: Arc<World>, machine: Arc<Machine>, node: NodeId, dirs: Vec<Dir>, rng: Stream) -> Self {
+    pub(super) fn new(
+        world: Arc<World>,
+        machine: Arc<Machine>,
+        node: NodeId,
+        dirs: Vec<Dir>,
+        rng: Stream,
+    ) -> Self {
         let dirs = dirs.into_iter().map(Arc::new).collect();
         let (guard, ended) = (Mutex::default(), Watched::new(0));
         Self { world, machine, node, dirs, guard, ended, rng: Mutex::new(rng) }
@@ -190,7 +196,11 @@ impl Store {
     pub(super) async fn random_pause(&self) {
         let pause = {
             let mut rng = lock(&self.rng);
-            if rng.permille(BUSY_PERMILLE) { rng.duration(Duration::ZERO, BUSY_MAX) } else { Duration::ZERO }
+            if rng.permille(BUSY_PERMILLE) {
+                rng.duration(Duration::ZERO, BUSY_MAX)
+            } else {
+                Duration::ZERO
+            }
         };
         self.world.kernel.sleep(pause).await;
     }
@@ -202,7 +212,9 @@ impl Store {
             let next = lock(&dir.asked).pop_front();
             match next {
                 Some(Ask::Write(op, answer)) => self.write_batch(&dir, op, answer).await,
-                Some(Ask::Drop { key, decided_at, answer }) => self.drop_group(&dir, key, decided_at, answer).await,
+                Some(Ask::Drop { key, decided_at, answer }) => {
+                    self.drop_group(&dir, key, decided_at, answer).await
+                }
                 Some(Ask::Retire(emptied, answer)) => {
                     self.take_half(dir.drive, WRITE_MAX).await;
                     let retired = lock(&dir.engine).retire(&emptied);
@@ -240,7 +252,13 @@ impl Store {
         }
     }
 
-    async fn drop_group(&self, dir: &Dir, key: ChunkKey, decided_at: u64, answer: Answer<DeleteOutcome>) {
+    async fn drop_group(
+        &self,
+        dir: &Dir,
+        key: ChunkKey,
+        decided_at: u64,
+        answer: Answer<DeleteOutcome>,
+    ) {
         let (mut keys, mut answers) = (vec![(key, decided_at)], vec![answer]);
         {
             let mut asked = lock(&dir.asked);
@@ -250,20 +268,32 @@ impl Store {
                 answers.push(answer);
             }
         }
-        let decisions: Vec<_> =
-            keys.iter().map(|(key, index)| DeleteDecision { asset: key.asset, index: *index }).collect();
+        let decisions: Vec<_> = keys
+            .iter()
+            .map(|(key, index)| DeleteDecision { asset: key.asset, index: *index })
+            .collect();
         let (batch, hold) = lock(&self.guard).begin_deletes(&decisions);
         let held = keys.iter().zip(&hold).filter(|(_, holds)| **holds);
-        held.clone().for_each(|((key, index), _)| sweep2::decided(&self.world, self.node, key, *index));
+        held.clone()
+            .for_each(|((key, index), _)| sweep2::decided(&self.world, self.node, key, *index));
         let ops: Vec<_> = held.map(|((key, _), _)| WriteOp::Delete(*key)).collect();
         lock(&dir.under_way).clone_from(&ops);
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
         let mut outcomes = lock(&dir.engine).write_batch(&ops).into_iter();
-        let to_outcome =
-            |outcome| if outcome == WriteOutcome::Absent { DeleteOutcome::Absent } else { DeleteOutcome::Dropped };
+        let to_outcome = |outcome| {
+            if outcome == WriteOutcome::Absent {
+                DeleteOutcome::Absent
+            } else {
+                DeleteOutcome::Dropped
+            }
+        };
         let made = |holds| {
-            if holds { outcomes.next().map(|made| made.map(to_outcome)) } else { Some(Ok(DeleteOutcome::Void)) }
+            if holds {
+                outcomes.next().map(|made| made.map(to_outcome))
+            } else {
+                Some(Ok(DeleteOutcome::Void))
+            }
         };
         let made: Vec<_> = hold.into_iter().map(made).collect();
         for ((key, decided_at), made) in keys.iter().zip(&made) {
@@ -317,7 +347,12 @@ impl Store {
     }
 
     /// Stores a chunk durably. Tries the directories one after the other, starting with those that have it.
-    pub(super) async fn put(&self, asset: AssetId, chunk: ChunkHash, bytes: Bytes) -> Result<WriteOutcome, Refused> {
+    pub(super) async fn put(
+        &self,
+        asset: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+    ) -> Result<WriteOutcome, Refused> {
         let Ok(chunk) = VerifiedChunk::verify(bytes, chunk) else { return Err(Refused::Corrupt) };
         let put = Put { asset, chunk };
         let key = put.key();
@@ -344,7 +379,8 @@ impl Store {
         let candidate = |dir: &Arc<Dir>| {
             let condition = self.condition(dir);
             let preference = condition.write_preference(DISK_FULL_PERCENT);
-            let holds = preference != WritePreference::Slow && dir.reader.chunk_bytes(key).is_some();
+            let holds =
+                preference != WritePreference::Slow && dir.reader.chunk_bytes(key).is_some();
             let capacity_bytes = condition.space.map_or(0, |space| space.total);
             DirCandidate {
                 dir: dir.id,
@@ -374,7 +410,8 @@ impl Store {
     }
 
     fn holders(&self, key: &ChunkKey) -> Vec<Arc<Dir>> {
-        let mut dirs: Vec<_> = self.dirs.iter().filter(|dir| dir.reader.chunk_bytes(key).is_some()).cloned().collect();
+        let mut dirs: Vec<_> =
+            self.dirs.iter().filter(|dir| dir.reader.chunk_bytes(key).is_some()).cloned().collect();
         dirs.sort_by_key(|dir| (dir.reader.is_known_damaged(key), self.condition(dir).is_slow));
         dirs
     }
@@ -393,7 +430,8 @@ impl Store {
         for chunk in chunks {
             let key = ChunkKey { hash: *chunk, asset };
             let holders = self.holders(&key);
-            let is_bad = |dir: &Arc<Dir>| dir.reader.is_known_damaged(&key) || dir.reader.is_suspect(&key);
+            let is_bad =
+                |dir: &Arc<Dir>| dir.reader.is_known_damaged(&key) || dir.reader.is_suspect(&key);
             held.push(match holders.iter().any(|dir| !is_bad(dir)) {
                 _ if holders.is_empty() => ReplicaState::Missing,
                 _ if !is_settled => ReplicaState::Unknown,
@@ -429,8 +467,11 @@ impl Store {
 
     /// All keys in order.
     pub(super) fn list(&self) -> Vec<ChunkKey> {
-        let all: BTreeSet<_> =
-            self.dirs.iter().flat_map(|dir| dir.reader.list(&(0..=u64::MAX), None, usize::MAX)).collect();
+        let all: BTreeSet<_> = self
+            .dirs
+            .iter()
+            .flat_map(|dir| dir.reader.list(&(0..=u64::MAX), None, usize::MAX))
+            .collect();
         all.into_iter().collect()
     }
 
@@ -441,13 +482,21 @@ impl Store {
         keys: &[ChunkKey],
         decided_at: u64,
     ) -> Vec<(ChunkKey, Result<DeleteOutcome, WriteError>)> {
-        let copies = keys.iter().flat_map(|key| self.holders(key).into_iter().map(move |dir| (*key, dir)));
+        let copies =
+            keys.iter().flat_map(|key| self.holders(key).into_iter().map(move |dir| (*key, dir)));
         let asked: Vec<_> = copies
             .map(|(key, dir)| {
                 self.machine.drives()[dir.drive].dropping.insert(key);
                 let (answer, answered) = oneshot::channel();
                 dir.ask(Ask::Drop { key, decided_at, answer });
-                async move { (key, answered.await.unwrap_or(Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)))) }
+                async move {
+                    (
+                        key,
+                        answered
+                            .await
+                            .unwrap_or(Err(WriteError::ReadOnly(ReadOnlyReason::Stopped))),
+                    )
+                }
             })
             .collect();
         join_all(asked).await
@@ -456,7 +505,9 @@ impl Store {
     /// Used or unavailable bytes of all disks, and their size.
     pub(super) fn space(&self) -> (u64, u64) {
         let usable = self.dirs.iter().filter_map(|dir| self.condition(dir).usable_space());
-        usable.fold((0, 0), |(used, total), usable| (used + usable.total - usable.free, total + usable.total))
+        usable.fold((0, 0), |(used, total), usable| {
+            (used + usable.total - usable.free, total + usable.total)
+        })
     }
 
     /// How many more bytes of chunks fit; `None` if a disk does not report that.
@@ -472,7 +523,11 @@ impl Store {
     pub(super) fn read_only_marker(&self) -> u64 {
         let mut read_only_marker = DefaultHasher::new();
         for dir in &self.dirs {
-            (dir.id.0, dir.reader.stats_with_space(None).quarantined_bytes, dir.read_only_reason().is_some())
+            (
+                dir.id.0,
+                dir.reader.stats_with_space(None).quarantined_bytes,
+                dir.read_only_reason().is_some(),
+            )
                 .hash(&mut read_only_marker);
         }
         read_only_marker.finish()

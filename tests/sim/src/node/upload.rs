@@ -41,7 +41,8 @@ impl Node {
             self.clean_spool();
             let found = scan_uploads(&self.snapshot().view(), self.id).unwrap_or_default();
             for upload in found.due {
-                let is_left = lock(&self.left).is_declined(upload, self.now(), found.takeover_after);
+                let is_left =
+                    lock(&self.left).is_declined(upload, self.now(), found.takeover_after);
                 if !is_left && lock(&self.finishing).insert(upload) {
                     let node = Arc::clone(&self);
                     self.world.begin(self.process, async move { node.finish(upload).await });
@@ -53,13 +54,15 @@ impl Node {
     /// Deletes the files of finished uploads.
     fn clean_spool(&self) {
         let state = self.snapshot();
-        let is_over =
-            |upload: &UploadId| state.view().upload(*upload).is_ok_and(|record| record.is_some_and(|r| r.is_over()));
+        let is_over = |upload: &UploadId| {
+            state.view().upload(*upload).is_ok_and(|record| record.is_some_and(|r| r.is_over()))
+        };
         self.machine.kept().spool.retain(|upload, _| !is_over(upload));
     }
 
     async fn finish(self: Arc<Self>, upload: UploadId) {
-        let upload_host = SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
+        let upload_host =
+            SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
         match Box::pin(process::process_upload(&upload_host, upload)).await {
             UploadOutcome::Finished => drop(self.machine.kept().spool.remove(&upload)),
             UploadOutcome::Declined => {
@@ -111,20 +114,31 @@ impl UploadHost for SimUploadHost {
     }
 
     fn is_spooled(&self, bytes: u64) -> Result<bool, Failure> {
-        Ok(self.node.machine.kept().spool.get(&self.upload).is_some_and(|file| file.len() as u64 == bytes))
+        Ok(self
+            .node
+            .machine
+            .kept()
+            .spool
+            .get(&self.upload)
+            .is_some_and(|file| file.len() as u64 == bytes))
     }
 
     fn check_spool_space(&self, more: u64) -> Result<(), Failure> {
         let (used, total) = self.node.store().map_or((0, 0), |store| store.space());
         let is_full = (used + more) * 100 > total * SPOOL_FULL_PERCENT;
-        if is_full { Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here")) } else { Ok(()) }
+        if is_full {
+            Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here"))
+        } else {
+            Ok(())
+        }
     }
 
     async fn read_spool(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
         let at = usize::try_from(at).unwrap_or(usize::MAX);
         let kept = self.node.machine.kept();
         let file = kept.spool.get(&self.upload).filter(|file| at + bytes <= file.len());
-        file.map(|file| file.slice(at..at + bytes)).ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))
+        file.map(|file| file.slice(at..at + bytes))
+            .ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))
     }
 
     async fn create_spool(&self) -> Result<BytesMut, Failure> {
@@ -154,9 +168,14 @@ impl UploadHost for SimUploadHost {
         Ok(Vec::new())
     }
 
-    async fn start_process(&self, _: &MediaPlan, tracks: &[TrackPlan]) -> Result<SimProcess, Failure> {
+    async fn start_process(
+        &self,
+        _: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> Result<SimProcess, Failure> {
         let (file, mut rng) = (self.file()?, self.rng("ffmpeg"));
-        let mut outputs: Vec<_> = tracks.iter().map(|track| Bytes::from(file.output(track))).enumerate().collect();
+        let mut outputs: Vec<_> =
+            tracks.iter().map(|track| Bytes::from(file.output(track))).enumerate().collect();
         let mut pieces = VecDeque::new();
         while !outputs.is_empty() {
             let next = rng.below(outputs.len());

@@ -50,17 +50,25 @@ pub(crate) async fn run(
     app: &App,
 ) -> anyhow::Result<Exit> {
     AUDIT.check(&app.style)?;
-    let (who, since_ms) =
-        (user.unwrap_or_default(), since.map_or(0, |since| app.style.now_ms.saturating_sub(millis(since))));
-    let (mut rows, mut left, mut next) = (Vec::new(), app.list_limit(limit), Some(page_token.unwrap_or_default()));
+    let (who, since_ms) = (
+        user.unwrap_or_default(),
+        since.map_or(0, |since| app.style.now_ms.saturating_sub(millis(since))),
+    );
+    let (mut rows, mut left, mut next) =
+        (Vec::new(), app.list_limit(limit), Some(page_token.unwrap_or_default()));
     while left > 0
         && let Some(page_token) = next
     {
-        let request =
-            v1::ListAuditRequest { limit: left.min(PAGE_ITEMS_MAX), page_token, who: who.clone(), refused, since_ms };
+        let request = v1::ListAuditRequest {
+            limit: left.min(PAGE_ITEMS_MAX),
+            page_token,
+            who: who.clone(),
+            refused,
+            since_ms,
+        };
         left -= request.limit;
-        let page =
-            app.query("ListAudit", request, |client: Client, request| async move {
+        let page = app
+            .query("ListAudit", request, |client: Client, request| async move {
                 client.access().list_audit(request).await
             })
             .await?;

@@ -70,9 +70,13 @@ pub(crate) struct LogoutArgs {}
 pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
     let addrs = args.addrs.map_or_else(|| app.connection.endpoints.value.clone(), |addrs| addrs.0);
-    let (name, known) = context_for(args.name.as_deref(), &addrs, &ConfigFile::open()?.config()?, app)?;
+    let (name, known) =
+        context_for(args.name.as_deref(), &addrs, &ConfigFile::open()?.config()?, app)?;
     if app.dry_run {
-        app.print_plan(&format!("plan: log in at {}, and keep the token in context {name}", addrs.join(",")));
+        app.print_plan(&format!(
+            "plan: log in at {}, and keep the token in context {name}",
+            addrs.join(",")
+        ));
         return Ok(Exit::Ok);
     }
     let (token, identity) = match args.user {
@@ -81,8 +85,11 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
                 Some(pinned) => pinned,
                 None => confirm_authority(&addrs, app).await?,
             };
-            let password =
-                if args.password_stdin { prompt::stdin_line().await? } else { prompt::ask("Password", app).await? };
+            let password = if args.password_stdin {
+                prompt::stdin_line().await?
+            } else {
+                prompt::ask("Password", app).await?
+            };
             with_password(user, password, authority, &app.for_background(&addrs)).await?
         }
         None => {
@@ -92,7 +99,8 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
                 None => read_token(Path::new("-"))?,
             };
             let pinned = known.authority.filter(|_| known.cluster == Some(token.cluster));
-            let token = Token { authority: args.authority.or(pinned).unwrap_or(token.authority), ..token };
+            let token =
+                Token { authority: args.authority.or(pinned).unwrap_or(token.authority), ..token };
             Credentials::of_client(token.authority, Some(&token)).install();
             (token, identity(&app.for_background(&addrs)).await?)
         }
@@ -116,7 +124,9 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     let node = || format!("https://{}", endpoints.first().map_or("", String::as_str));
     let url = Some(identity.web_url).filter(|url| url.starts_with("https:")).unwrap_or_else(node);
     let (account, scopes) = (&info.account, info.scopes.join(", "));
-    app.print_message(&format!("✓ logged in as {account} ({scopes}), in context {name}\n  in a browser: {url}"));
+    app.print_message(&format!(
+        "✓ logged in as {account} ({scopes}), in context {name}\n  in a browser: {url}"
+    ));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
 }
 
@@ -133,7 +143,11 @@ async fn with_password(
     let identity = app
         .call_node(
             "Login",
-            client.access().login(v1::LoginRequest { name, password, secret_sha256: secret.hash().0.to_vec() }),
+            client.access().login(v1::LoginRequest {
+                name,
+                password,
+                secret_sha256: secret.hash().0.to_vec(),
+            }),
         )
         .await?;
     Ok((token_of(&identity, secret)?, identity))
@@ -145,9 +159,11 @@ pub(crate) async fn identity(app: &App) -> Result<v1::Identity, Failure> {
 }
 
 pub(super) fn token_of(identity: &v1::Identity, secret: Secret) -> Result<Token, Failure> {
-    let known = identity.cluster_id.parse().ok().zip(vs_wire::hash_from_wire(&identity.authority).ok());
+    let known =
+        identity.cluster_id.parse().ok().zip(vs_wire::hash_from_wire(&identity.authority).ok());
     let (cluster, authority) = known.ok_or_else(|| {
-        Failure::new(ErrorCode::Conflict, "this library has no accounts").hint("vsctl cluster secure")
+        Failure::new(ErrorCode::Conflict, "this library has no accounts")
+            .hint("vsctl cluster secure")
     })?;
     Ok(Token { cluster, authority, secret })
 }
@@ -155,9 +171,11 @@ pub(super) fn token_of(identity: &v1::Identity, secret: Secret) -> Result<Token,
 /// Shows the authority of the first node that answers, and asks whether it is the right one.
 pub(crate) async fn confirm_authority(addrs: &[String], app: &App) -> Result<Hash, Failure> {
     let attempts = addrs.iter().map(|addr| Box::pin(offered_authority(addr)));
-    let offered = tokio::time::timeout(app.call_timeout(), futures::future::select_ok(attempts)).await;
-    let (authority, _) = offered
-        .map_err(|_| Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", addrs.join(","))))??;
+    let offered =
+        tokio::time::timeout(app.call_timeout(), futures::future::select_ok(attempts)).await;
+    let (authority, _) = offered.map_err(|_| {
+        Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", addrs.join(",")))
+    })??;
     app.confirm(&format!(
         "trust the authority {authority}? `vsctl context ls -o wide` of an admin shows the right one."
     ))
@@ -178,22 +196,29 @@ pub(super) fn context_for(
         .as_ref()
         .filter(|context| context.origin != Origin::File)
         .map(|context| context.value.as_str());
-    let has_addr =
-        |name: &&String| config.contexts()[*name].endpoints.iter().flatten().any(|addr| addrs.contains(addr));
-    let current = config.contexts().keys().filter(|name| Some(name.as_str()) == config.current_name());
+    let has_addr = |name: &&String| {
+        config.contexts()[*name].endpoints.iter().flatten().any(|addr| addrs.contains(addr))
+    };
+    let current =
+        config.contexts().keys().filter(|name| Some(name.as_str()) == config.current_name());
     let existing = current.chain(config.contexts().keys()).find(has_addr).map(String::as_str);
     let name = name.or(chosen).or(existing).map_or_else(
         || {
             let host = addrs.first().and_then(|addr| addr.rsplit_once(':')).unwrap_or_default().0;
-            let host: String =
-                host.chars().filter(|c| c.is_ascii_alphanumeric() || ".-".contains(*c)).take(HOST_CHARS_MAX).collect();
-            let mut names = (1..).map(|nth| if nth == 1 { host.clone() } else { format!("{host}-{nth}") });
+            let host: String = host
+                .chars()
+                .filter(|c| c.is_ascii_alphanumeric() || ".-".contains(*c))
+                .take(HOST_CHARS_MAX)
+                .collect();
+            let mut names =
+                (1..).map(|nth| if nth == 1 { host.clone() } else { format!("{host}-{nth}") });
             names.find(|name| !config.contexts().contains_key(name)).unwrap_or_default()
         },
         str::to_owned,
     );
-    check_context_name(&name)
-        .map_err(|why| Failure::new(ErrorCode::Invalid, why).hint("name it: `vsctl login --name home`"))?;
+    check_context_name(&name).map_err(|why| {
+        Failure::new(ErrorCode::Invalid, why).hint("name it: `vsctl login --name home`")
+    })?;
     let settings = config.contexts().get(&name).cloned().unwrap_or_default();
     Ok((name, settings))
 }
@@ -201,9 +226,12 @@ pub(super) fn context_for(
 /// These addresses, then those of the other voters, so that a log-in outlives one node.
 pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
     let status = app.for_background(addrs).stale_status().await.ok();
-    let members = status.and_then(|status| status.cluster).map(|cluster| cluster.members).unwrap_or_default();
+    let members =
+        status.and_then(|status| status.cluster).map(|cluster| cluster.members).unwrap_or_default();
     let is_needed = members.len() > 1;
-    let others = members.into_iter().filter(|member| is_needed && member.voter && !addrs.contains(&member.addr));
+    let others = members
+        .into_iter()
+        .filter(|member| is_needed && member.voter && !addrs.contains(&member.addr));
     addrs.iter().cloned().chain(others.map(|member| member.addr)).collect()
 }
 
@@ -216,7 +244,9 @@ pub(super) fn save_login(context: &str, addrs: &[String], token: &Token) -> Resu
 }
 
 pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
-    let Some((name, _)) = app.connection.login_context().filter(|(_, context)| context.token.is_some()) else {
+    let Some((name, _)) =
+        app.connection.login_context().filter(|(_, context)| context.token.is_some())
+    else {
         app.print_message("not logged in");
         return Ok(Exit::Ok);
     };
@@ -231,11 +261,13 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
         file.save()?;
         match end_session(app).await {
             Ok(None) => {}
-            Ok(Some(id)) => {
-                app.print_message(&format!("! the token stays valid for others who have it: `vsctl token revoke {id}`"))
-            }
+            Ok(Some(id)) => app.print_message(&format!(
+                "! the token stays valid for others who have it: `vsctl token revoke {id}`"
+            )),
             Err(failure) if failure.code == ErrorCode::Unauthenticated => {}
-            Err(failure) => app.print_message(&format!("! the server still knows the token: {}", failure.what)),
+            Err(failure) => {
+                app.print_message(&format!("! the server still knows the token: {}", failure.what))
+            }
         }
     }
     app.print_change(&format!("log out of {name}"), &format!("logged out of {name}"));
@@ -249,6 +281,9 @@ async fn end_session(app: &App) -> Result<Option<String>, Failure> {
     if token.kind != "session" {
         return Ok(Some(token.id));
     }
-    let revoke = |client: Client, request| async move { client.access().revoke_token(request).await };
-    app.query("RevokeToken", v1::RevokeTokenRequest { id: token.id, dry_run: false }, revoke).await.map(|_| None)
+    let revoke =
+        |client: Client, request| async move { client.access().revoke_token(request).await };
+    app.query("RevokeToken", v1::RevokeTokenRequest { id: token.id, dry_run: false }, revoke)
+        .await
+        .map(|_| None)
 }

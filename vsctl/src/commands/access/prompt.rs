@@ -18,9 +18,13 @@ impl Drop for TerminalMode {
     }
 }
 
-async fn read(line: impl FnOnce() -> io::Result<String> + Send + 'static) -> Result<String, Failure> {
+async fn read(
+    line: impl FnOnce() -> io::Result<String> + Send + 'static,
+) -> Result<String, Failure> {
     let line = tokio::task::spawn_blocking(line).await.unwrap_or_else(|error| Err(error.into()));
-    line.map_err(|error| Failure::new(ErrorCode::LocalFile, "cannot read standard input").because(error))
+    line.map_err(|error| {
+        Failure::new(ErrorCode::LocalFile, "cannot read standard input").because(error)
+    })
 }
 
 /// From the terminal, without echo.
@@ -51,6 +55,7 @@ pub(super) async fn new_password(from_stdin: bool, app: &App) -> Result<String, 
     if ask("The same again", app).await? == password {
         Ok(password)
     } else {
-        Err(Failure::new(ErrorCode::Invalid, "the two passwords differ").because("nothing was changed"))
+        Err(Failure::new(ErrorCode::Invalid, "the two passwords differ")
+            .because("nothing was changed"))
     }
 }

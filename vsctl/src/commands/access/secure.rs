@@ -58,22 +58,34 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     file.save()?;
     let (secret, endpoints) = (Secret(rand::random()), with_members(addrs, app).await);
     let secure = |client: Client, request| async move { client.access().secure(request).await };
-    let answer =
-        app.query("Secure", v1::SecureRequest { secret_sha256: secret.hash().0.to_vec(), prepare }, secure).await?;
+    let answer = app
+        .query(
+            "Secure",
+            v1::SecureRequest { secret_sha256: secret.hash().0.to_vec(), prepare },
+            secure,
+        )
+        .await?;
     if before.token.is_none() {
         let token = token_of(&answer, secret)?;
-        save_login(&context, &endpoints, &token).map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
+        save_login(&context, &endpoints, &token)
+            .map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
         Credentials::of_client(token.authority, Some(&token)).install();
     }
-    app.set_interrupt_message(Some("interrupted; the cluster goes on, and the same command waits for it".to_owned()));
-    let (task, goals) =
-        (app.progress_reporter().task("TLS"), if prepare { &["dialing", "required"][..] } else { &["required"] });
+    app.set_interrupt_message(Some(
+        "interrupted; the cluster goes on, and the same command waits for it".to_owned(),
+    ));
+    let (task, goals) = (
+        app.progress_reporter().task("TLS"),
+        if prepare { &["dialing", "required"][..] } else { &["required"] },
+    );
     task.start_stage("waiting", "nodes", 0, 0, "");
     loop {
         match identity(&app.for_background(addrs)).await {
             Ok(now) if goals.contains(&now.tls.as_str()) && now.waiting_for.is_empty() => break,
-            Ok(now) => task
-                .note(&format!("waiting for {}", Vec::from_iter(now.waiting_for.into_iter().map(node_name)).join(" "))),
+            Ok(now) => task.note(&format!(
+                "waiting for {}",
+                Vec::from_iter(now.waiting_for.into_iter().map(node_name)).join(" ")
+            )),
             // that node may not have its certificate yet
             Err(failure) if failure.code == ErrorCode::Untrusted || failure.code.is_retryable() => {
                 task.note(&failure.what)

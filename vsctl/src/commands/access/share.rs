@@ -36,11 +36,16 @@ pub(crate) struct ShareArgs {
 #[derive(Debug, Subcommand)]
 enum ShareCommand {
     /// List links
-    #[command(alias = "list", after_help = "Examples:\n  vsctl share ls\n  vsctl share ls --all -o wide")]
+    #[command(
+        alias = "list",
+        after_help = "Examples:\n  vsctl share ls\n  vsctl share ls --all -o wide"
+    )]
     Ls(LsArgs),
     /// End a link at once
     #[command(aliases = ["rm", "delete", "remove"])]
-    #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke 3f2a9c01 --dry-run")]
+    #[command(
+        after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke 3f2a9c01 --dry-run"
+    )]
     Revoke(RevokeArgs),
 }
 

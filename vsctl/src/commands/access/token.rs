@@ -42,11 +42,16 @@ pub(crate) enum TokenCommand {
         label: Option<String>,
     },
     /// List tokens and sessions: yours, or as an admin everybody's
-    #[command(alias = "list", after_help = "Examples:\n  vsctl token ls\n  vsctl token ls --all -o json")]
+    #[command(
+        alias = "list",
+        after_help = "Examples:\n  vsctl token ls\n  vsctl token ls --all -o json"
+    )]
     Ls(LsArgs),
     /// End a token or a session at once
     #[command(aliases = ["rm", "delete", "remove"])]
-    #[command(after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run")]
+    #[command(
+        after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run"
+    )]
     Revoke(RevokeArgs),
 }
 
@@ -98,8 +103,10 @@ impl FromStr for Lifetime {
 pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         TokenCommand::Create { user, scope, expires, label } => {
-            let grant = Grant::Api(v1::ApiGrant { account: user.unwrap_or_default(), scopes: scope });
-            create(grant, expires, label, "use it: vsctl login HOST:PORT --token-file FILE", app).await
+            let grant =
+                Grant::Api(v1::ApiGrant { account: user.unwrap_or_default(), scopes: scope });
+            create(grant, expires, label, "use it: vsctl login HOST:PORT --token-file FILE", app)
+                .await
         }
         TokenCommand::Ls(args) => ls(&args, false, app).await,
         TokenCommand::Revoke(args) => revoke(args, app).await,
@@ -133,13 +140,17 @@ pub(super) async fn create(
         grant: Some(grant),
         dry_run: app.dry_run,
     };
-    let create = |client: Client, request| async move { client.access().create_token(request).await };
+    let create =
+        |client: Client, request| async move { client.access().create_token(request).await };
     let info = app.query("CreateToken", request, create).await?;
-    let ends = info
-        .expires_at_ms
-        .map_or("does not expire".to_owned(), |at_ms| format!("expires {}", human::when(&app.style, at_ms)));
+    let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
+        format!("expires {}", human::when(&app.style, at_ms))
+    });
     let what = format!("{} ({}) that {ends}", noun(&info), info.scopes.join(", "));
-    app.print_change(&format!("make a {what}"), &format!("{} is a {what}; it is shown once\n  {}", info.id, usage));
+    app.print_change(
+        &format!("make a {what}"),
+        &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
+    );
     if !app.dry_run && info.kind != "link" {
         restrict_stdout();
     }
@@ -162,15 +173,25 @@ fn noun(info: &v1::TokenInfo) -> &str {
 pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<Exit> {
     let list = |client: Client, request| async move { client.access().list_tokens(request).await };
     let all = app.query("ListTokens", v1::ListTokensRequest {}, list).await?.items;
-    let wanted = all.iter().filter(|token| (token.kind == "link") == links && (args.all || token.state == "valid"));
-    output::list(&app.style, &TOKENS, &Vec::from_iter(wanted.map(|token| TokenRow::new(token, None))), None)
-        .map(|()| Exit::Ok)
+    let wanted = all
+        .iter()
+        .filter(|token| (token.kind == "link") == links && (args.all || token.state == "valid"));
+    output::list(
+        &app.style,
+        &TOKENS,
+        &Vec::from_iter(wanted.map(|token| TokenRow::new(token, None))),
+        None,
+    )
+    .map(|()| Exit::Ok)
 }
 
 pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
-    let revoke = |client: Client, request| async move { client.access().revoke_token(request).await };
-    let info = app.query("RevokeToken", v1::RevokeTokenRequest { id, dry_run: app.dry_run }, revoke).await?;
+    let revoke =
+        |client: Client, request| async move { client.access().revoke_token(request).await };
+    let info = app
+        .query("RevokeToken", v1::RevokeTokenRequest { id, dry_run: app.dry_run }, revoke)
+        .await?;
     let what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
     app.print_change(&format!("revoke {what}"), &format!("revoked {what}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)

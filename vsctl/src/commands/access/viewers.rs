@@ -43,14 +43,23 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
         () if args.nobody => "its owner".to_owned(),
         () => args.names.join(", "),
     };
-    let title = set_viewers(app.resolve_video(&args.id).await?, (!args.everyone).then_some(args.names), app).await?;
+    let title = set_viewers(
+        app.resolve_video(&args.id).await?,
+        (!args.everyone).then_some(args.names),
+        app,
+    )
+    .await?;
     let what = sanitize(&format!("{title} for {audience}"));
     app.print_change(&format!("keep {what}"), &format!("keeping {what}"));
     Ok(Exit::Ok)
 }
 
 /// Returns its title.
-pub(crate) async fn set_viewers(video: String, names: Option<Vec<String>>, app: &App) -> Result<String, Failure> {
+pub(crate) async fn set_viewers(
+    video: String,
+    names: Option<Vec<String>>,
+    app: &App,
+) -> Result<String, Failure> {
     let request = v1::SetViewersRequest {
         video,
         private: names.is_some(),

@@ -73,33 +73,52 @@ struct Copier<'a> {
 
 pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     let mut report = Report::new(app)?;
-    if let Some(parent) = args.dir.parent().filter(|parent| !parent.as_os_str().is_empty() && !parent.is_dir()) {
-        return Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", parent.display()))
-            .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent)))
-            .into());
+    if let Some(parent) =
+        args.dir.parent().filter(|parent| !parent.as_os_str().is_empty() && !parent.is_dir())
+    {
+        return Err(Failure::new(
+            ErrorCode::LocalFile,
+            format!("there is no folder {}", parent.display()),
+        )
+        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent)))
+        .into());
     }
     // only who sees every video may ask for them
     let settings = fetch_settings(app).await?.into_iter().filter(|setting| setting.is_set);
     let (cluster, videos) = (find_cluster(app).await?, all_videos(&Default::default(), app).await?);
     let _lock = (!app.dry_run).then(|| Backup::lock(&args.dir)).transpose()?;
-    let mut backup = if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
+    let mut backup =
+        if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
     let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
     // a restored library lacks the removed videos too, but has some others
     let is_related = backup.ids().any(|id| listed.contains(&id));
-    let is_expected = |id: &VideoId| !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed);
+    let is_expected = |id: &VideoId| {
+        !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed)
+    };
     let lacking = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
     if backup.header.cluster != cluster && lacking > 0 {
-        let failure =
-            Failure::new(ErrorCode::Conflict, format!("{} is the backup of another library", args.dir.display()));
+        let failure = Failure::new(
+            ErrorCode::Conflict,
+            format!("{} is the backup of another library", args.dir.display()),
+        );
         return Err(failure
-            .because(format!("this one lacks {} of it; nothing was changed", counted(lacking, "video")))
-            .hint(format!("name another folder, or first `vsctl backup restore {}`", shell_quote_path(&args.dir)))
+            .because(format!(
+                "this one lacks {} of it; nothing was changed",
+                counted(lacking, "video")
+            ))
+            .hint(format!(
+                "name another folder, or first `vsctl backup restore {}`",
+                shell_quote_path(&args.dir)
+            ))
             .into());
     }
     if args.as_files && !backup.header.as_files && !backup.records.is_empty() {
-        return Err(Failure::new(ErrorCode::Conflict, "this backup was begun without `--as-files`")
-            .hint("name another folder")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            "this backup was begun without `--as-files`",
+        )
+        .hint("name another folder")
+        .into());
     }
     (backup.header.cluster, backup.header.settings) =
         (cluster, settings.map(|setting| (setting.name, setting.value)).collect());
@@ -107,7 +126,12 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     if !app.dry_run {
         backup.save_header()?;
     }
-    let taken = backup.records.values().flat_map(|record| &record.files).map(|file| lower_case(&file.path)).collect();
+    let taken = backup
+        .records
+        .values()
+        .flat_map(|record| &record.files)
+        .map(|file| lower_case(&file.path))
+        .collect();
     let mut copier = Copier { args, app, backup, taken };
     for video in videos.iter().rev().filter(|video| video.status() != v1::VideoStatus::Uploading) {
         match copier.copy_video(&video.id).await {
@@ -118,14 +142,21 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
         }
     }
     if app.connection.stale.value {
-        app.print_message("! with --stale a node may not list every video, so none counts as removed");
+        app.print_message(
+            "! with --stale a node may not list every video, so none counts as removed",
+        );
     } else {
         copier.mark_removed(&listed, &mut report).await?;
     }
     if !app.dry_run && !report.has_failures() {
-        let record = |client: Client, request| async move { client.operations().record_backup(request).await };
+        let record = |client: Client, request| async move {
+            client.operations().record_backup(request).await
+        };
         if let Err(failure) = app.query("RecordBackup", v1::RecordBackupRequest {}, record).await {
-            app.print_message(&format!("! the backup is complete, but `vsctl doctor` will not know: {}", failure.what));
+            app.print_message(&format!(
+                "! the backup is complete, but `vsctl doctor` will not know: {}",
+                failure.what
+            ));
         }
     }
     report.finish("copied")
@@ -137,18 +168,30 @@ fn lower_case(path: &Path) -> String {
 
 impl Copier<'_> {
     async fn copy_video(&mut self, id: &str) -> Outcome {
-        let reader = VideoReader::new(self.app.load_manifest(id).await?, self.app.connection.stale.value);
+        let reader =
+            VideoReader::new(self.app.load_manifest(id).await?, self.app.connection.stale.value);
         let manifest = reader.manifest();
         let (mut record, mut copied_bytes) = (self.describe(&manifest).await?, 0);
-        let (known, has_original) =
-            (self.backup.records.get(&record.id).cloned(), manifest.track(ORIGINAL_TRACK).is_some());
+        let (known, has_original) = (
+            self.backup.records.get(&record.id).cloned(),
+            manifest.track(ORIGINAL_TRACK).is_some(),
+        );
         let embedded = if has_original { self.embedded_subtitles(&manifest).await? } else { 0 };
         let is_needed = |track: &&Track| match track.kind {
-            TrackKind::Video | TrackKind::Audio => !has_original && Rendition::from_name(&track.name).is_none(),
+            TrackKind::Video | TrackKind::Audio => {
+                !has_original && Rendition::from_name(&track.name).is_none()
+            }
             _ => true,
         };
-        let is_replaced = |old: &&TrackFile| manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256);
-        for old in known.iter().flat_map(|known| &known.files).filter(is_replaced).filter(|_| !self.app.dry_run) {
+        let is_replaced = |old: &&TrackFile| {
+            manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256)
+        };
+        for old in known
+            .iter()
+            .flat_map(|known| &known.files)
+            .filter(is_replaced)
+            .filter(|_| !self.app.dry_run)
+        {
             self.backup.free_name(record.id, old).await?;
             self.taken.remove(&lower_case(&old.path));
         }
@@ -158,14 +201,18 @@ impl Copier<'_> {
                 track: track.name.clone(),
                 kind: track.kind.as_str().to_owned(),
                 language: track.language.clone().unwrap_or_default(),
-                is_sidecar: track.kind == TrackKind::Poster || number.is_some_and(|number: usize| number >= embedded),
+                is_sidecar: track.kind == TrackKind::Poster
+                    || number.is_some_and(|number: usize| number >= embedded),
                 bytes: track.bytes,
                 sha256: track.sha256.to_string(),
                 path: Backup::path_by_hash(track.sha256),
             };
-            match known.iter().flat_map(|known| &known.files).find(|old| old.sha256 == file.sha256) {
+            match known.iter().flat_map(|known| &known.files).find(|old| old.sha256 == file.sha256)
+            {
                 Some(old) => file.path.clone_from(&old.path),
-                None if self.backup.header.as_files => self.name_by_title(&mut file, &manifest, track).await,
+                None if self.backup.header.as_files => {
+                    self.name_by_title(&mut file, &manifest, track).await
+                }
                 None => {}
             }
             copied_bytes += self.copy_track(&reader, track, &file).await?;
@@ -194,8 +241,15 @@ impl Copier<'_> {
             limit: 1,
             ..Default::default()
         };
-        let list = |client: Client, request| async move { client.meta().list_redundancy(request).await };
-        let chosen = self.app.query("ListRedundancy", request, list).await?.items.pop().map(|info| info.chosen);
+        let list =
+            |client: Client, request| async move { client.meta().list_redundancy(request).await };
+        let chosen = self
+            .app
+            .query("ListRedundancy", request, list)
+            .await?
+            .items
+            .pop()
+            .map(|info| info.chosen);
         Ok(Record {
             id: manifest.id,
             is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
@@ -206,7 +260,10 @@ impl Copier<'_> {
             created_at_ms: video.created_at_ms,
             owner: video.owner,
             viewers: video.private.then_some(video.viewers),
-            redundancy: chosen.unwrap_or_else(|| "auto".to_owned()).replace('(', ":").replace(')', ""),
+            redundancy: chosen
+                .unwrap_or_else(|| "auto".to_owned())
+                .replace('(', ":")
+                .replace(')', ""),
             renditions: manifest
                 .tracks
                 .iter()
@@ -223,11 +280,16 @@ impl Copier<'_> {
         if manifest.tracks.iter().all(|track| track.kind != TrackKind::Subtitle) {
             return Ok(0);
         }
-        let request =
-            v1::GetVideoRequest { video: manifest.id.to_string(), consistency: self.app.consistency(), measure: false };
+        let request = v1::GetVideoRequest {
+            video: manifest.id.to_string(),
+            consistency: self.app.consistency(),
+            measure: false,
+        };
         let detail = self
             .app
-            .query("GetVideo", request, |client: Client, request| async move { client.meta().get_video(request).await })
+            .query("GetVideo", request, |client: Client, request| async move {
+                client.meta().get_video(request).await
+            })
             .await?;
         Ok(detail
             .source
@@ -239,17 +301,22 @@ impl Copier<'_> {
     }
 
     /// Takes the first name that is free or has these bytes. Players find subtitles by the language in their name.
-    async fn name_by_title(&mut self, file: &mut TrackFile, manifest: &VideoManifest, track: &Track) {
-        let language = track
-            .language
-            .clone()
-            .filter(|code| track.kind == TrackKind::Subtitle && code.chars().all(|c| c.is_ascii_alphabetic()));
+    async fn name_by_title(
+        &mut self,
+        file: &mut TrackFile,
+        manifest: &VideoManifest,
+        track: &Track,
+    ) {
+        let language = track.language.clone().filter(|code| {
+            track.kind == TrackKind::Subtitle && code.chars().all(|c| c.is_ascii_alphabetic())
+        });
         let shown = Track { name: language.unwrap_or_else(|| track.name.clone()), ..track.clone() };
         for path in paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, &shown) {
             file.path = path;
             let is_taken = self.taken.contains(&lower_case(&file.path));
             if !is_taken
-                && (self.backup.root.join(&file.path).symlink_metadata().is_err() || self.backup.is_intact(file).await)
+                && (self.backup.root.join(&file.path).symlink_metadata().is_err()
+                    || self.backup.is_intact(file).await)
             {
                 break;
             }
@@ -258,18 +325,33 @@ impl Copier<'_> {
     }
 
     /// Returns the bytes that it has copied.
-    async fn copy_track(&self, reader: &VideoReader, track: &Track, file: &TrackFile) -> Result<u64, Failure> {
+    async fn copy_track(
+        &self,
+        reader: &VideoReader,
+        track: &Track,
+        file: &TrackFile,
+    ) -> Result<u64, Failure> {
         let dest = self.backup.root.join(&file.path);
         let is_there = fs::metadata(&dest).is_ok_and(|there| there.len() == file.bytes);
         if is_there && (!self.args.verify || self.backup.is_intact(file).await) {
             return Ok(0);
         }
         if !self.app.dry_run {
-            fs::create_dir_all(dest.parent().unwrap_or(&dest)).map_err(|error| file_error(&dest, "create", &error))?;
-            let mode = WriteMode { resume: true, force: true, part_suffix: &format!(".{}.part", track.sha256.short()) };
-            let written =
-                to_file(reader, track, &dest, mode, &self.app.progress_reporter().task(&reader.manifest().video.title))
-                    .await;
+            fs::create_dir_all(dest.parent().unwrap_or(&dest))
+                .map_err(|error| file_error(&dest, "create", &error))?;
+            let mode = WriteMode {
+                resume: true,
+                force: true,
+                part_suffix: &format!(".{}.part", track.sha256.short()),
+            };
+            let written = to_file(
+                reader,
+                track,
+                &dest,
+                mode,
+                &self.app.progress_reporter().task(&reader.manifest().video.title),
+            )
+            .await;
             written.map_err(|error| {
                 failure_from_chain(error.chain())
                     .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
@@ -279,9 +361,18 @@ impl Copier<'_> {
         Ok(file.bytes)
     }
 
-    async fn mark_removed(&mut self, listed: &BTreeSet<VideoId>, report: &mut Report<'_>) -> Result<(), Failure> {
+    async fn mark_removed(
+        &mut self,
+        listed: &BTreeSet<VideoId>,
+        report: &mut Report<'_>,
+    ) -> Result<(), Failure> {
         let Self { args, app, backup, .. } = self;
-        let gone: Vec<_> = backup.records.values().filter(|record| !listed.contains(&record.id)).cloned().collect();
+        let gone: Vec<_> = backup
+            .records
+            .values()
+            .filter(|record| !listed.contains(&record.id))
+            .cloned()
+            .collect();
         let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
         // the files of a video whose copy failed are in no record yet
         let may_prune = args.prune && !report.has_failures();
@@ -290,14 +381,16 @@ impl Copier<'_> {
         }
         let unused = if may_prune { backup.unused_files() } else { Vec::new() };
         let prunes = may_prune && ids.len() + unused.len() > 0;
-        let (videos, files) = (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
+        let (videos, files) =
+            (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
         if !app.dry_run {
             for record in gone.iter().filter(|record| !record.is_removed) {
                 backup.save(Record { is_removed: true, ..record.clone() })?;
             }
             backup.save_header()?;
             if prunes {
-                app.confirm(&format!("delete {videos} and {files} from the backup, for good?")).await?;
+                app.confirm(&format!("delete {videos} and {files} from the backup, for good?"))
+                    .await?;
                 backup.delete(&ids, &unused)?;
             }
         }
@@ -305,7 +398,11 @@ impl Copier<'_> {
             app.print_change(&format!("delete {files}"), &format!("deleted {files}"));
         }
         for record in gone.iter().filter(|record| prunes || !record.is_removed) {
-            report.add(record.id, &record.title, Ok((if prunes { "pruned" } else { "removed" }, 0)));
+            report.add(
+                record.id,
+                &record.title,
+                Ok((if prunes { "pruned" } else { "removed" }, 0)),
+            );
         }
         Ok(())
     }

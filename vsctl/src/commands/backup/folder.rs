@@ -105,18 +105,32 @@ impl Backup {
         let path = root.join(OWN).join("backup.json");
         let text = match fs::read(&path) {
             Ok(text) => text,
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(file_error(&path, "read", &error)),
+            Err(error) if error.kind() != ErrorKind::NotFound => {
+                return Err(file_error(&path, "read", &error));
+            }
             // the videos do not depend on it
-            Err(_) if Self::exists(root) => json!(Self::empty(root).header).to_string().into_bytes(),
+            Err(_) if Self::exists(root) => {
+                json!(Self::empty(root).header).to_string().into_bytes()
+            }
             Err(_) => {
-                return Err(Failure::new(ErrorCode::NotFound, format!("there is no backup in {}", root.display()))
-                    .hint(format!("mount its disk, or make one: `vsctl backup create {}`", shell_quote_path(root))));
+                return Err(Failure::new(
+                    ErrorCode::NotFound,
+                    format!("there is no backup in {}", root.display()),
+                )
+                .hint(format!(
+                    "mount its disk, or make one: `vsctl backup create {}`",
+                    shell_quote_path(root)
+                )));
             }
         };
-        if serde_json::from_slice::<Value>(&text).is_ok_and(|header| header["format"].as_u64() > Some(FORMAT.into())) {
-            return Err(
-                Failure::new(ErrorCode::NotSupported, "the backup was made by a newer vsctl").hint("vsctl version")
-            );
+        if serde_json::from_slice::<Value>(&text)
+            .is_ok_and(|header| header["format"].as_u64() > Some(FORMAT.into()))
+        {
+            return Err(Failure::new(
+                ErrorCode::NotSupported,
+                "the backup was made by a newer vsctl",
+            )
+            .hint("vsctl version"));
         }
         let header = serde_json::from_slice(&text).map_err(|error| {
             damaged(&path, error).hint(format!(
@@ -126,8 +140,11 @@ impl Backup {
             ))
         })?;
         let mut backup = Self { header, ..Self::empty(root) };
-        let names =
-            fs::read_dir(root.join(OWN).join("videos")).into_iter().flatten().flatten().map(|entry| entry.file_name());
+        let names = fs::read_dir(root.join(OWN).join("videos"))
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.file_name());
         let found = names.filter_map(|name| name.to_str()?.strip_suffix(".json")?.parse().ok());
         for id in BTreeSet::from_iter(found.chain(backup.header.videos.clone())) {
             match read_record(&backup.record_path(id)) {
@@ -152,10 +169,11 @@ impl Backup {
             .and_then(|()| File::create(own.join("lock")))
             .map_err(|error| file_error(&own, "write", &error))?;
         match file.try_lock() {
-            Err(TryLockError::WouldBlock) => {
-                Err(Failure::new(ErrorCode::Conflict, format!("another backup writes to {}", root.display()))
-                    .hint("wait until it ends"))
-            }
+            Err(TryLockError::WouldBlock) => Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("another backup writes to {}", root.display()),
+            )
+            .hint("wait until it ends")),
             _ => Ok(file),
         }
     }
@@ -177,7 +195,10 @@ impl Backup {
     /// Moves a file that is named by title among those named by hash, so that players find its successor. The record
     /// names a complete file at every moment.
     pub(super) async fn free_name(&mut self, id: VideoId, file: &TrackFile) -> Result<(), Failure> {
-        let (Some(mut record), Ok(hash)) = (self.records.get(&id).cloned(), file.sha256.parse()) else { return Ok(()) };
+        let (Some(mut record), Ok(hash)) = (self.records.get(&id).cloned(), file.sha256.parse())
+        else {
+            return Ok(());
+        };
         let moved = TrackFile { path: Self::path_by_hash(hash), ..file.clone() };
         let (from, to) = (self.root.join(&file.path), self.root.join(&moved.path));
         if from == to || !from.exists() {
@@ -191,23 +212,36 @@ impl Backup {
                 .map_err(|error| file_error(&to, "write", &error))?;
             self.sync_names(&moved.path)?;
         }
-        record.files.iter_mut().filter(|old| old.path == file.path).for_each(|old| old.path.clone_from(&moved.path));
+        record
+            .files
+            .iter_mut()
+            .filter(|old| old.path == file.path)
+            .for_each(|old| old.path.clone_from(&moved.path));
         self.save(record)?;
         fs::remove_file(&from).map_err(|error| file_error(&from, "remove", &error))
     }
 
     /// Files named by hash that no record has. None while a record cannot be read.
     pub(super) fn unused_files(&self) -> Vec<PathBuf> {
-        let entries = |dir: PathBuf| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
+        let entries = |dir: PathBuf| {
+            fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path())
+        };
         let used = self.used_files();
-        let is_track =
-            |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().parse::<Hash>().is_ok());
+        let is_track = |path: &Path| {
+            path.file_name().is_some_and(|name| name.to_string_lossy().parse::<Hash>().is_ok())
+        };
         let files = entries(self.root.join(OWN).join("files")).flat_map(entries);
-        files.filter(|path| self.unreadable.is_empty() && is_track(path) && !used.contains(path)).collect()
+        files
+            .filter(|path| self.unreadable.is_empty() && is_track(path) && !used.contains(path))
+            .collect()
     }
 
     fn used_files(&self) -> BTreeSet<PathBuf> {
-        self.records.values().flat_map(|record| &record.files).map(|file| self.root.join(&file.path)).collect()
+        self.records
+            .values()
+            .flat_map(|record| &record.files)
+            .map(|file| self.root.join(&file.path))
+            .collect()
     }
 
     pub(super) fn save_header(&mut self) -> Result<(), Failure> {
@@ -232,11 +266,16 @@ impl Backup {
         self.unreadable.retain(|id, _| !ids.contains(id));
         self.save_header()?;
         let used = self.used_files();
-        let files = gone.iter().flat_map(|record| &record.files).map(|file| self.root.join(&file.path));
+        let files =
+            gone.iter().flat_map(|record| &record.files).map(|file| self.root.join(&file.path));
         let files = files.filter(|path| !used.contains(path)).chain(unused.iter().cloned());
-        ids.iter().map(|id| self.record_path(*id)).chain(files).try_for_each(|path| match fs::remove_file(&path) {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(file_error(&path, "remove", &error)),
-            _ => Ok(()),
+        ids.iter().map(|id| self.record_path(*id)).chain(files).try_for_each(|path| {
+            match fs::remove_file(&path) {
+                Err(error) if error.kind() != ErrorKind::NotFound => {
+                    Err(file_error(&path, "remove", &error))
+                }
+                _ => Ok(()),
+            }
         })
     }
 
@@ -253,25 +292,34 @@ impl Backup {
 }
 
 fn damaged(path: &Path, why: impl ToString) -> Failure {
-    Failure::new(ErrorCode::Integrity, format!("{} is damaged", path.display())).because(why.to_string())
+    Failure::new(ErrorCode::Integrity, format!("{} is damaged", path.display()))
+        .because(why.to_string())
 }
 
 fn read_record(path: &Path) -> Result<Record, Failure> {
-    let stored: Value = serde_json::from_slice(&fs::read(path).map_err(|error| damaged(path, error))?)
-        .map_err(|error| damaged(path, error))?;
+    let stored: Value =
+        serde_json::from_slice(&fs::read(path).map_err(|error| damaged(path, error))?)
+            .map_err(|error| damaged(path, error))?;
     if stored["sha256"] != Hash::of(stored["video"].to_string().as_bytes()).to_string() {
         return Err(damaged(path, "it does not match its SHA-256"));
     }
     let record = Record::deserialize(&stored["video"]).map_err(|error| damaged(path, error))?;
-    let is_inside =
-        record.files.iter().flat_map(|file| file.path.components()).all(|part| matches!(part, Component::Normal(_)));
+    let is_inside = record
+        .files
+        .iter()
+        .flat_map(|file| file.path.components())
+        .all(|part| matches!(part, Component::Normal(_)));
     if is_inside { Ok(record) } else { Err(damaged(path, "it names a file outside the backup")) }
 }
 
 /// Network shares cannot sync a folder.
 fn sync_folder(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all().or_else(|error| {
-        if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) { Ok(()) } else { Err(error) }
+        if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) {
+            Ok(())
+        } else {
+            Err(error)
+        }
     })
 }
 

@@ -18,7 +18,9 @@ use crate::app::App;
 
 /// Copy the library into a folder, and get it back
 #[derive(Debug, Subcommand)]
-#[command(after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup restore /media/usb/films")]
+#[command(
+    after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup restore /media/usb/films"
+)]
 pub(crate) enum BackupCommand {
     Create(create::CreateArgs),
     Verify(verify::VerifyArgs),

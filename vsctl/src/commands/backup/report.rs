@@ -54,10 +54,14 @@ impl<'a> Report<'a> {
 
     pub(super) fn add(&mut self, id: VideoId, title: &str, outcome: Outcome) {
         let (status, bytes) = outcome.unwrap_or_else(|failure| {
-            self.failures.push(Failure { what: format!("{title} ({}): {}", id.short(), failure.what), ..failure });
+            self.failures.push(Failure {
+                what: format!("{title} ({}): {}", id.short(), failure.what),
+                ..failure
+            });
             ("failed", 0)
         });
-        if self.app.style.is_plain() && !matches!(status, "unchanged" | "ok" | "present" | "failed") {
+        if self.app.style.is_plain() && !matches!(status, "unchanged" | "ok" | "present" | "failed")
+        {
             self.app.print_message(&format!("{status:<9} {}  {}", id.short(), sanitize(title)));
         }
         self.rows.push(OutcomeRow::new(id, title, status, bytes));
@@ -77,7 +81,8 @@ impl<'a> Report<'a> {
         let Self { app, rows, failures } = self;
         let mut counts = BTreeMap::<_, u64>::new();
         rows.iter().for_each(|row| *counts.entry(row.status).or_default() += 1);
-        let counts: String = counts.iter().map(|(status, count)| format!(", {count} {status}")).collect();
+        let counts: String =
+            counts.iter().map(|(status, count)| format!(", {count} {status}")).collect();
         let mark = match () {
             () if app.dry_run => "plan:",
             () if failures.is_empty() => "✓",
@@ -85,7 +90,10 @@ impl<'a> Report<'a> {
         };
         let bytes = human::bytes(&app.style, rows.iter().map(|row| row.bytes).sum());
         if app.style.is_plain() {
-            output::write(&format!("{mark} {}{counts}; {bytes} {verb}\n", counted(rows.len(), "video")))
+            output::write(&format!(
+                "{mark} {}{counts}; {bytes} {verb}\n",
+                counted(rows.len(), "video")
+            ))
         } else {
             output::list(&app.style, &OUTCOMES, &rows, None)
         }?;

@@ -74,9 +74,12 @@ struct Restorer<'a> {
 pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let (backup, mut report) = (Backup::open(&args.dir)?, Report::new(app)?);
     let matches = |record: &Record, name: &String| {
-        name.len() >= ID_PREFIX_MIN && record.id.to_string().starts_with(name) || is_same_text(&record.title, name)
+        name.len() >= ID_PREFIX_MIN && record.id.to_string().starts_with(name)
+            || is_same_text(&record.title, name)
     };
-    if let Some(name) = args.videos.iter().find(|name| !backup.records.values().any(|record| matches(record, name))) {
+    if let Some(name) =
+        args.videos.iter().find(|name| !backup.records.values().any(|record| matches(record, name)))
+    {
         return Err(Failure::new(ErrorCode::NotFound, format!("the backup has no video `{name}`"))
             .hint("`vsctl backup verify DIR -o wide` lists them")
             .into());
@@ -92,23 +95,33 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     records.sort_by_key(|record| record.created_at_ms);
     // earlier releases would give the videos new ids, and show the private ones
     if fetch_upgrade(app).await.is_err_and(|failure| failure.code == ErrorCode::NotSupported) {
-        return Err(Failure::new(ErrorCode::NotSupported, "this library runs a release without backups")
-            .hint(format!(
-                "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
-                shell_quote_path(&args.dir)
-            ))
-            .into());
+        return Err(Failure::new(
+            ErrorCode::NotSupported,
+            "this library runs a release without backups",
+        )
+        .hint(format!(
+            "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
+            shell_quote_path(&args.dir)
+        ))
+        .into());
     }
     let (current, cluster) = (settings::fetch_settings(app).await?, find_cluster(app).await?);
     if args.videos.is_empty() {
-        backup.unreadable.iter().for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
-        for setting in current.into_iter().filter(|setting| !setting.is_set && cluster != backup.header.cluster) {
+        backup
+            .unreadable
+            .iter()
+            .for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
+        for setting in current
+            .into_iter()
+            .filter(|setting| !setting.is_set && cluster != backup.header.cluster)
+        {
             if let Some(value) = backup.header.settings.get(&setting.name) {
                 settings::set(setting.name, Some(*value), app).await?;
             }
         }
     }
-    let list = |client: Client, request| async move { client.access().list_accounts(request).await };
+    let list =
+        |client: Client, request| async move { client.access().list_accounts(request).await };
     // an operator may not list them
     let accounts = app.query("ListAccounts", v1::ListAccountsRequest {}, list).await.ok();
     let restorer = Restorer {
@@ -133,7 +146,9 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         ));
     }
     if !backup.has_header {
-        app.print_message("! backup.json is missing, so no setting is restored: `vsctl settings ls`");
+        app.print_message(
+            "! backup.json is missing, so no setting is restored: `vsctl settings ls`",
+        );
     }
     report.finish("uploaded")
 }
@@ -145,8 +160,16 @@ impl Restorer<'_> {
             Some(video) if video.status() == v1::VideoStatus::Trashed => return Ok(("trashed", 0)),
             Some(video) if video.damaged => ("repaired", false),
             // an earlier run may have ended before the last steps; nobody has changed the video since
-            Some(video) if video.revision <= 1 && video.created_at_ms != record.created_at_ms && !self.app.dry_run => {
-                while self.find(record).await?.is_some_and(|video| video.status() == v1::VideoStatus::Processing) {
+            Some(video)
+                if video.revision <= 1
+                    && video.created_at_ms != record.created_at_ms
+                    && !self.app.dry_run =>
+            {
+                while self
+                    .find(record)
+                    .await?
+                    .is_some_and(|video| video.status() == v1::VideoStatus::Processing)
+                {
                     tokio::time::sleep(POLL_INTERVAL).await;
                 }
                 return self
@@ -162,8 +185,10 @@ impl Restorer<'_> {
                 if !(is_new && record.is_unplayable && self.has_unplayable_original(record).await) {
                     return Err(failure);
                 }
-                self.app
-                    .print_message(&sanitize(&format!("! {}: its file is back, but {}", record.title, failure.what)));
+                self.app.print_message(&sanitize(&format!(
+                    "! {}: its file is back, but {}",
+                    record.title, failure.what
+                )));
             }
             if is_new {
                 self.complete(record).await?;
@@ -176,7 +201,9 @@ impl Restorer<'_> {
         let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
         match self
             .app
-            .query("GetVideo", request, |client: Client, request| async move { client.meta().get_video(request).await })
+            .query("GetVideo", request, |client: Client, request| async move {
+                client.meta().get_video(request).await
+            })
             .await
         {
             Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
@@ -188,7 +215,8 @@ impl Restorer<'_> {
     async fn has_unplayable_original(&self, record: &Record) -> bool {
         self.app.load_manifest(&record.id.to_string()).await.is_ok_and(|manifest| {
             let stored = manifest.track(ORIGINAL_TRACK).map(|track| track.sha256.to_string());
-            let is_all = matches!(&record.files[..], [file] if Some(&file.sha256) == stored.as_ref());
+            let is_all =
+                matches!(&record.files[..], [file] if Some(&file.sha256) == stored.as_ref());
             is_all && manifest.video.status() == v1::VideoStatus::Failed
         })
     }
@@ -196,12 +224,19 @@ impl Restorer<'_> {
     fn has_account(&self, name: &String, record: &Record) -> bool {
         let has = self.accounts.as_ref().is_none_or(|all| all.contains(name));
         if !has {
-            self.app.print_message(&sanitize(&format!("! {}: this library has no account {name}", record.title)));
+            self.app.print_message(&sanitize(&format!(
+                "! {}: this library has no account {name}",
+                record.title
+            )));
         }
         has
     }
 
-    fn read(&self, record: &Record, is_wanted: impl Fn(&&TrackFile) -> bool) -> Result<Vec<v1::Sidecar>, Failure> {
+    fn read(
+        &self,
+        record: &Record,
+        is_wanted: impl Fn(&&TrackFile) -> bool,
+    ) -> Result<Vec<v1::Sidecar>, Failure> {
         let read = |file: &TrackFile| {
             let path = self.backup.root.join(&file.path);
             Ok(v1::Sidecar {
@@ -235,10 +270,18 @@ impl Restorer<'_> {
         let options = VideoOptions {
             title: Some(record.title.clone()),
             description: record.description.clone(),
-            tags: record.tags.clone().into_iter().map(|(key, value)| v1::Tag { key, value }).collect(),
+            tags: record
+                .tags
+                .clone()
+                .into_iter()
+                .map(|(key, value)| v1::Tag { key, value })
+                .collect(),
             keep_original: original.is_some(),
             renditions: "none".to_owned(),
-            redundancy: record.redundancy.parse().map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?,
+            redundancy: record
+                .redundancy
+                .parse()
+                .map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?,
             on_duplicate: if is_new { OnDuplicate::New } else { OnDuplicate::Skip },
             private: record.viewers.is_some(),
             restored: RestoredVideo {
@@ -249,8 +292,11 @@ impl Restorer<'_> {
             },
         };
         if !is_new && original.is_none() {
-            return Err(Failure::new(ErrorCode::Conflict, "without its original it cannot be repaired in place")
-                .hint(format!("`vsctl purge {}`, then restore again", record.id.short())));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "without its original it cannot be repaired in place",
+            )
+            .hint(format!("`vsctl purge {}`, then restore again", record.id.short())));
         }
         let transfer = TransferOptions {
             options,
@@ -261,10 +307,16 @@ impl Restorer<'_> {
             roots: Vec::new(),
             session: None,
         };
-        upload_file(&Input::File(path, Vec::new()), true, &transfer, &self.app.progress_reporter(), self.app)
-            .await
-            .failure
-            .map_or(Ok(()), Err)
+        upload_file(
+            &Input::File(path, Vec::new()),
+            true,
+            &transfer,
+            &self.app.progress_reporter(),
+            self.app,
+        )
+        .await
+        .failure
+        .map_or(Ok(()), Err)
     }
 
     /// What an upload cannot say. Each step may be repeated. Returns whether tracks were missing.
@@ -276,19 +328,35 @@ impl Restorer<'_> {
         let hashes: Vec<_> = tracks.iter().map(|track| track.sha256).collect();
         let is_missing = |sidecar: &v1::Sidecar| !hashes.contains(&Hash::of(&sidecar.data));
         // a subtitle of the file may have been replaced by another with its name
-        let added = self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
+        let added =
+            self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
         let missing: Vec<_> = added.into_iter().filter(is_missing).collect();
-        let lacks_renditions = record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name));
+        let lacks_renditions =
+            record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name));
         let has_added = lacks_renditions || !missing.is_empty();
         for sidecar in missing {
-            app.mutate("AddTrack", v1::AddTrackRequest { sidecar: Some(sidecar), ..request.clone() }, add).await?;
+            app.mutate(
+                "AddTrack",
+                v1::AddTrackRequest { sidecar: Some(sidecar), ..request.clone() },
+                add,
+            )
+            .await?;
         }
         if lacks_renditions {
-            app.mutate("AddTrack", v1::AddTrackRequest { renditions: record.renditions.join(","), ..request }, add)
-                .await?;
+            app.mutate(
+                "AddTrack",
+                v1::AddTrackRequest { renditions: record.renditions.join(","), ..request },
+                add,
+            )
+            .await?;
         }
-        let viewers: Vec<_> =
-            record.viewers.iter().flatten().filter(|name| self.has_account(name, record)).cloned().collect();
+        let viewers: Vec<_> = record
+            .viewers
+            .iter()
+            .flatten()
+            .filter(|name| self.has_account(name, record))
+            .cloned()
+            .collect();
         if !viewers.is_empty() {
             set_viewers(video, Some(viewers), app).await?;
         }
@@ -298,8 +366,10 @@ impl Restorer<'_> {
 
 /// One file of picture and sound, for a video whose original was not kept. Nothing is encoded.
 async fn join_tracks(root: &Path, record: &Record, scratch: &Path) -> Result<PathBuf, Failure> {
-    let (joined, tracks) =
-        (scratch.join("joined.mp4"), Vec::from_iter(record.files.iter().filter(|file| !file.is_sidecar)));
+    let (joined, tracks) = (
+        scratch.join("joined.mp4"),
+        Vec::from_iter(record.files.iter().filter(|file| !file.is_sidecar)),
+    );
     let mut ffmpeg = tokio::process::Command::new("ffmpeg");
     ffmpeg.args(["-nostdin", "-v", "error", "-copyts"]).stdin(Stdio::null()).kill_on_drop(true);
     for file in &tracks {
@@ -315,11 +385,12 @@ async fn join_tracks(root: &Path, record: &Record, scratch: &Path) -> Result<Pat
             format!("language={}", file.language),
         ]);
     }
-    let why = match ffmpeg.args(["-c", "copy", "-strict", "experimental"]).arg(&joined).output().await {
-        Ok(output) if output.status.success() => return Ok(joined),
-        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
-        Err(error) => error.to_string(),
-    };
+    let why =
+        match ffmpeg.args(["-c", "copy", "-strict", "experimental"]).arg(&joined).output().await {
+            Ok(output) if output.status.success() => return Ok(joined),
+            Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
+            Err(error) => error.to_string(),
+        };
     Err(Failure::new(ErrorCode::LocalFile, "ffmpeg cannot join its tracks")
         .because(why)
         .hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video"))

@@ -29,11 +29,18 @@ pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow
     let (path, mut bytes) = (shell_quote_path(file), 0);
     if !app.dry_run {
         let failed = |error| file_error(file, "write", &error);
-        let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let folder =
+            file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
         let mut partial = tempfile::NamedTempFile::new_in(folder).map_err(failed)?;
-        let mut pieces =
-            app.call_node("SaveSnapshot", client.operations().save_snapshot(v1::SaveSnapshotRequest {})).await?;
-        while let Some(piece) = pieces.message().await.map_err(|status| failure_from_status(&status))? {
+        let mut pieces = app
+            .call_node(
+                "SaveSnapshot",
+                client.operations().save_snapshot(v1::SaveSnapshotRequest {}),
+            )
+            .await?;
+        while let Some(piece) =
+            pieces.message().await.map_err(|status| failure_from_status(&status))?
+        {
             partial.write_all(&piece.data).map_err(failed)?;
             bytes += piece.data.len() as u64;
         }

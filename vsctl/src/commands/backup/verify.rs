@@ -34,18 +34,31 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
         task.set(done, total);
     }
     drop(task);
-    backup.unreadable.iter().for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
+    backup
+        .unreadable
+        .iter()
+        .for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
     let mut failures = report.print("read")?;
     if !backup.has_header {
-        failures.push(Failure::new(ErrorCode::Integrity, "backup.json, which has the settings, is missing"));
+        failures.push(Failure::new(
+            ErrorCode::Integrity,
+            "backup.json, which has the settings, is missing",
+        ));
     }
     if failures.is_empty() {
         return Ok(Exit::Ok);
     }
     let failure = failures
         .iter()
-        .fold(Failure::new(ErrorCode::Integrity, "the backup is damaged"), |all, one| all.because(&one.what));
-    Err(failure.hint(format!("write it again: `vsctl backup create {} --verify`", shell_quote_path(&args.dir))).into())
+        .fold(Failure::new(ErrorCode::Integrity, "the backup is damaged"), |all, one| {
+            all.because(&one.what)
+        });
+    Err(failure
+        .hint(format!(
+            "write it again: `vsctl backup create {} --verify`",
+            shell_quote_path(&args.dir)
+        ))
+        .into())
 }
 
 pub(super) async fn check_files(backup: &Backup, record: &Record) -> Outcome {

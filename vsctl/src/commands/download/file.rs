@@ -26,10 +26,11 @@ const FETCHES: usize = 4;
 pub(crate) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
     match fs::metadata(dest) {
         // renaming DEST.part would replace a device by a file
-        Ok(metadata) if !metadata.is_file() => {
-            Err(Failure::new(ErrorCode::Invalid, format!("{} is not a regular file", dest.display()))
-                .hint("write to standard output instead: `vsctl download ID -`"))
-        }
+        Ok(metadata) if !metadata.is_file() => Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("{} is not a regular file", dest.display()),
+        )
+        .hint("write to standard output instead: `vsctl download ID -`")),
         Ok(_) if !force => Err(exists(dest)),
         _ => Ok(()),
     }
@@ -63,7 +64,11 @@ fn exists(dest: &Path) -> Failure {
         .hint("keep both with `--to FOLDER`, which names files by title; `--force` destroys the one that exists")
 }
 
-pub(crate) async fn to_stdout(reader: &VideoReader, track: &Track, task: &ProgressTask) -> anyhow::Result<()> {
+pub(crate) async fn to_stdout(
+    reader: &VideoReader,
+    track: &Track,
+    task: &ProgressTask,
+) -> anyhow::Result<()> {
     TrackDownload { reader, track, task }.run(&mut Sink::Stdout, 0).await
 }
 
@@ -88,14 +93,24 @@ pub(crate) async fn to_file(
     part.as_mut_os_string().push(mode.part_suffix);
     let fail = |error: io::Error| file_error(&part, "write", &error);
     let mut file = if mode.resume && !part.is_symlink() {
-        OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&part).map_err(fail)?
+        OpenOptions::new()
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .open(&part)
+            .map_err(fail)?
     } else {
         // create_new does not follow a link that somebody else has put there
         let _ = fs::remove_file(&part);
         OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
     };
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
-        return Err(Failure::new(ErrorCode::Conflict, format!("another download writes {}", part.display())).into());
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("another download writes {}", part.display()),
+        )
+        .into());
     }
     let kept = file.metadata().map_err(fail)?.len();
 
@@ -104,7 +119,8 @@ pub(crate) async fn to_file(
     TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
     if let Sink::File { file, .. } = &sink {
         let video = &reader.manifest().video;
-        let modified_ms = if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
+        let modified_ms =
+            if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
         // some network shares refuse dates
         let _ = file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
         file.sync_all().map_err(fail)?;
@@ -199,7 +215,8 @@ impl TrackDownload<'_> {
         let chunks = ChunkClient::new();
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
-            let mut missing: Vec<_> = part.segments.iter().flat_map(|segment| segment.chunks.iter().copied()).collect();
+            let mut missing: Vec<_> =
+                part.segments.iter().flat_map(|segment| segment.chunks.iter().copied()).collect();
             while let Some(chunk) = missing.first().copied().filter(|_| skipping) {
                 match sink.skip_if_present(usize::try_from(chunk.bytes)?, &chunk.hash)? {
                     Some(bytes) => {
@@ -224,9 +241,12 @@ impl TrackDownload<'_> {
             sink.skip_if_present(1, &Hash([0; 32]))?;
         }
         if done != self.track.bytes || hasher.finish() != self.track.sha256 {
-            return Err(Failure::new(ErrorCode::Integrity, format!("track {} is corrupt", self.track.name))
-                .because(format!("{done} of {} bytes, with another SHA-256", self.track.bytes))
-                .into());
+            return Err(Failure::new(
+                ErrorCode::Integrity,
+                format!("track {} is corrupt", self.track.name),
+            )
+            .because(format!("{done} of {} bytes, with another SHA-256", self.track.bytes))
+            .into());
         }
         Ok(())
     }

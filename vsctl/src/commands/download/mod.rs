@@ -86,8 +86,10 @@ static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: 
 
 pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
     FILES.check(&app.style)?;
-    let mut ids: Vec<_> = args.words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
-    let is_file = |to: &Path| is_stdout(to) || to.is_file() || (to.extension().is_some() && !is_folder(to));
+    let mut ids: Vec<_> =
+        args.words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+    let is_file =
+        |to: &Path| is_stdout(to) || to.is_file() || (to.extension().is_some() && !is_folder(to));
     match (&ids[..], args.to.as_deref()) {
         ([id], to) if to.is_none_or(is_file) => return download_one(id, to, &args, app).await,
         ([id, second], None) if !is_other_video(id, second, app).await? => {
@@ -102,7 +104,12 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
     }
     if args.all {
         // oldest first, so that a later run gives the same numbers
-        ids = all_videos(&Default::default(), app).await?.into_iter().rev().map(|video| video.id).collect();
+        ids = all_videos(&Default::default(), app)
+            .await?
+            .into_iter()
+            .rev()
+            .map(|video| video.id)
+            .collect();
     }
     download_into_folder(&ids, &args, app).await
 }
@@ -130,13 +137,16 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
         let get = |client: Client, request| async move { client.meta().get_video(request).await };
         Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
     };
-    let is_file_name = |video: &v1::Video, word: &str| fold(&video.file_name) == fold(word) && video.title != word;
+    let is_file_name =
+        |video: &v1::Video, word: &str| fold(&video.file_name) == fold(word) && video.title != word;
     match get(second).await {
         Ok(video) if is_file_name(&video, second) => {
             get(first).await.map(|other| other.id != video.id && is_file_name(&other, first))
         }
         // a title in another case has always been a file here
-        Ok(video) if fold(&video.title) == fold(second) && !is_same_text(&video.title, second) => Ok(false),
+        Ok(video) if fold(&video.title) == fold(second) && !is_same_text(&video.title, second) => {
+            Ok(false)
+        }
         Ok(video) => Ok(second == LAST_VIDEO || get(first).await?.id != video.id),
         Err(failure) if failure.code == ErrorCode::Ambiguous => {
             Ok(second.rsplit_once('.').is_none_or(|(_, extension)| extension.contains(' '))
@@ -152,17 +162,28 @@ async fn open_video(typed: &str, app: &App) -> Result<VideoReader, Failure> {
     Ok(VideoReader::new(app.load_manifest(&name).await?, app.connection.stale.value))
 }
 
-async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+async fn download_one(
+    id: &str,
+    dest: Option<&Path>,
+    args: &DownloadArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
     let to_stdout = dest.is_some_and(is_stdout);
     if to_stdout && args.resume {
-        return Err(Failure::new(ErrorCode::Invalid, "a download to standard output cannot be resumed")
-            .hint("name a file: `vsctl download ID FILE --resume`")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "a download to standard output cannot be resumed",
+        )
+        .hint("name a file: `vsctl download ID FILE --resume`")
+        .into());
     }
     if to_stdout && io::stdout().is_terminal() && !app.dry_run {
-        return Err(Failure::new(ErrorCode::Invalid, "refusing to write video data to the terminal")
-            .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "refusing to write video data to the terminal",
+        )
+        .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
+        .into());
     }
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
@@ -197,34 +218,49 @@ async fn download_one(id: &str, dest: Option<&Path>, args: &DownloadArgs, app: &
 }
 
 /// The path to write one video to. The default name is that of the uploaded file.
-fn destination(dest: Option<&Path>, manifest: &VideoManifest, track: &Track) -> Result<PathBuf, Failure> {
+fn destination(
+    dest: Option<&Path>,
+    manifest: &VideoManifest,
+    track: &Track,
+) -> Result<PathBuf, Failure> {
     let name = || names::file_name(&manifest.video.file_name, &manifest.id.to_string(), track);
     match dest {
         Some(dest) if dest.is_dir() => Ok(dest.join(name())),
-        Some(dest) if is_folder(dest) => {
-            Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", dest.display()))
-                .hint(format!("make it first: `mkdir -p {}`", human::shell_quote_path(dest))))
-        }
+        Some(dest) if is_folder(dest) => Err(Failure::new(
+            ErrorCode::LocalFile,
+            format!("there is no folder {}", dest.display()),
+        )
+        .hint(format!("make it first: `mkdir -p {}`", human::shell_quote_path(dest)))),
         Some(dest) => Ok(dest.to_owned()),
         None => Ok(PathBuf::from(name())),
     }
 }
 
 /// Goes on after a video that fails, unless the disk is full.
-async fn download_into_folder(ids: &[String], args: &DownloadArgs, app: &App) -> anyhow::Result<Exit> {
+async fn download_into_folder(
+    ids: &[String],
+    args: &DownloadArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
     if args.force {
         app.print_message(
             "! --force is for one file: in a folder nothing is replaced, and names that meet are numbered",
         );
     }
-    app.set_interrupt_message(Some(format!("interrupted; resume with: {}", command_line_without("--force"))));
+    app.set_interrupt_message(Some(format!(
+        "interrupted; resume with: {}",
+        command_line_without("--force")
+    )));
     let (mut rows, mut failures, mut taken) = (Vec::new(), Vec::new(), HashSet::new());
     for id in ids {
         match download_by_title(id, args, &mut taken, app).await {
             Ok(row) => rows.push(row),
             Err(error) => {
-                match failure_from_chain(error.chain()).filter(|failure| failure.code != ErrorCode::NoSpace) {
-                    Some(failure) => failures.push(Failure { what: format!("{id}: {}", failure.what), ..failure }),
+                match failure_from_chain(error.chain())
+                    .filter(|failure| failure.code != ErrorCode::NoSpace)
+                {
+                    Some(failure) => failures
+                        .push(Failure { what: format!("{id}: {}", failure.what), ..failure }),
                     None => return Err(error),
                 }
             }
@@ -248,8 +284,8 @@ async fn download_by_title(
     let track = find_track(&manifest, &args.track)?;
     let root = args.to.as_deref().unwrap_or(Path::new("."));
     let mut dest = PathBuf::new();
-    for path in
-        names::paths_by_title(root, &args.folder_tag, &manifest.video, track).filter(|path| !taken.contains(path))
+    for path in names::paths_by_title(root, &args.folder_tag, &manifest.video, track)
+        .filter(|path| !taken.contains(path))
     {
         dest = path;
         if dest.symlink_metadata().is_err() || is_already_downloaded(&dest, track).await {
@@ -264,11 +300,23 @@ async fn download_by_title(
         }
         // NAME.part may be the file of another program
         let part_suffix = &format!(".{}.part", short_id(&manifest.video.id));
-        write_file(&reader, track, &dest, WriteMode { resume: true, force: false, part_suffix }, app).await?;
+        write_file(
+            &reader,
+            track,
+            &dest,
+            WriteMode { resume: true, force: false, part_suffix },
+            app,
+        )
+        .await?;
     }
     let row = FileRow::new(&dest, &manifest, track);
     if app.style.is_plain() && !app.dry_run {
-        output::write(&summary(&manifest, &row, if is_complete { "was there, verified" } else { "verified" }, app))?;
+        output::write(&summary(
+            &manifest,
+            &row,
+            if is_complete { "was there, verified" } else { "verified" },
+            app,
+        ))?;
     }
     Ok(row)
 }
@@ -284,7 +332,11 @@ async fn write_file(
     let path = dest.display().to_string();
     if app.dry_run {
         let size = human::bytes(&app.style, track.bytes);
-        app.print_plan(&format!("plan: write {size} of track {} to {}", track.name, sanitize(&path)));
+        app.print_plan(&format!(
+            "plan: write {size} of track {} to {}",
+            track.name,
+            sanitize(&path)
+        ));
         return Ok(());
     }
     let reporter = app.progress_reporter();
@@ -305,7 +357,9 @@ fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, 
     } else {
         Failure::new(ErrorCode::NotFound, format!("no track `{name}`"))
     };
-    failure.why.extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
+    failure
+        .why
+        .extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
     let id = short_id(&manifest.id.to_string());
     let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
     let other = other.map_or("v0", |track| track.name.as_str());

@@ -14,7 +14,8 @@ const EXTENSION_BYTES_MAX: usize = 8;
 
 /// A name for one file or folder that is not hidden, is no flag, and has no control characters. May be empty.
 fn safe_name(text: &str) -> String {
-    let is_unsafe = |c: char| c == '/' || sanitize(c.encode_utf8(&mut [0; 4])).len() != c.len_utf8();
+    let is_unsafe =
+        |c: char| c == '/' || sanitize(c.encode_utf8(&mut [0; 4])).len() != c.len_utf8();
     let name = text.trim_start_matches(['.', '-', ' ']).replace(is_unsafe, "_");
     name[..name.floor_char_boundary(NAME_BYTES_MAX)].trim_end().to_owned()
 }
@@ -26,8 +27,13 @@ fn portable_name(text: &str) -> String {
 
 /// The uploaded name without folders and extension, and the ending of a file with this track.
 fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) {
-    let name = uploaded_as.rsplit(['/', '\\']).next().unwrap_or_default().trim_start_matches(['.', '-', ' ']);
-    let split = name.rsplit_once('.').filter(|(_, extension)| extension.len() <= EXTENSION_BYTES_MAX);
+    let name = uploaded_as
+        .rsplit(['/', '\\'])
+        .next()
+        .unwrap_or_default()
+        .trim_start_matches(['.', '-', ' ']);
+    let split =
+        name.rsplit_once('.').filter(|(_, extension)| extension.len() <= EXTENSION_BYTES_MAX);
     let ending = match (track.name.as_str(), split) {
         (ORIGINAL_TRACK, Some((_, extension))) => format!(".{}", safe_name(extension)),
         (ORIGINAL_TRACK, None) => String::new(),
@@ -55,11 +61,17 @@ pub(crate) fn paths_by_title(
     video: &v1::Video,
     track: &Track,
 ) -> impl Iterator<Item = PathBuf> + use<> {
-    let folders = video.tags.iter().filter(|tag| tag.key == folder_tag).flat_map(|tag| tag.value.split('/'));
+    let folders =
+        video.tags.iter().filter(|tag| tag.key == folder_tag).flat_map(|tag| tag.value.split('/'));
     let folder = root.join(folders.map(portable_name).collect::<PathBuf>());
-    let (stem, ending) = (or_id(portable_name(&video.title), &video.id), split_name(&video.file_name, track).1);
+    let (stem, ending) =
+        (or_id(portable_name(&video.title), &video.id), split_name(&video.file_name, track).1);
     (1_u64..).map(move |nth| {
-        folder.join(if nth == 1 { format!("{stem}{ending}") } else { format!("{stem} ({nth}){ending}") })
+        folder.join(if nth == 1 {
+            format!("{stem}{ending}")
+        } else {
+            format!("{stem} ({nth}){ending}")
+        })
     })
 }
 
@@ -97,10 +109,19 @@ mod tests {
     #[test]
     fn titles_and_tags_cannot_escape_the_folder() {
         let tags = vec![vs_wire::parse_tag("folder=/a/../..//b")];
-        let video =
-            v1::Video { title: "../AC/DC: Live?".into(), file_name: "x.mkv".into(), tags, ..Default::default() };
+        let video = v1::Video {
+            title: "../AC/DC: Live?".into(),
+            file_name: "x.mkv".into(),
+            tags,
+            ..Default::default()
+        };
         let paths: Vec<_> =
-            paths_by_title(Path::new("out"), "folder", &video, &track(ORIGINAL_TRACK, b"")).take(2).collect();
-        assert_eq!(paths, ["out/a/b/_AC_DC - Live_.mkv", "out/a/b/_AC_DC - Live_ (2).mkv"].map(PathBuf::from));
+            paths_by_title(Path::new("out"), "folder", &video, &track(ORIGINAL_TRACK, b""))
+                .take(2)
+                .collect();
+        assert_eq!(
+            paths,
+            ["out/a/b/_AC_DC - Live_.mkv", "out/a/b/_AC_DC - Live_ (2).mkv"].map(PathBuf::from)
+        );
     }
 }

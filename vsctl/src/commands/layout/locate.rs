@@ -75,7 +75,8 @@ pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
 
 /// Whether every assigned node, or the one that has the replica instead, has the chunk.
 fn is_on_expected_nodes(chunk: &ChunkLocation) -> bool {
-    let holds = |node: &NodeId| chunk.found_on.iter().flatten().any(|holder| *holder == (*node, STORED));
+    let holds =
+        |node: &NodeId| chunk.found_on.iter().flatten().any(|holder| *holder == (*node, STORED));
     let is_held = |assigned: &NodeId| {
         let handoff = chunk.handoffs.iter().find(|(node, _)| node == assigned);
         holds(handoff.and_then(|(_, actual)| actual.as_ref()).unwrap_or(assigned))
@@ -84,23 +85,37 @@ fn is_on_expected_nodes(chunk: &ChunkLocation) -> bool {
 }
 
 /// The manifest of a video, and for the prefix of a hash the chunks that have it.
-async fn resolve_target(what: &str, app: &App) -> Result<(VideoManifest, Option<HashSet<Hash>>), Failure> {
+async fn resolve_target(
+    what: &str,
+    app: &App,
+) -> Result<(VideoManifest, Option<HashSet<Hash>>), Failure> {
     if chunk::is_hash_prefix(what) {
         let held = find_on_all_nodes(what, app).await?;
         if let Some((asset, hashes)) = held.into_iter().next() {
-            return Ok((app.load_manifest(&find_video_of_asset(asset, app).await?).await?, Some(hashes)));
+            return Ok((
+                app.load_manifest(&find_video_of_asset(asset, app).await?).await?,
+                Some(hashes),
+            ));
         }
         if what.len() > chunk::PREFIX_MIN {
-            return Err(Failure::new(ErrorCode::NotFound, format!("no node that answers has a chunk `{what}`")));
+            return Err(Failure::new(
+                ErrorCode::NotFound,
+                format!("no node that answers has a chunk `{what}`"),
+            ));
         }
     }
     Ok((app.load_manifest(&app.resolve_video(what).await?).await?, None))
 }
 
 /// Chunks by asset whose hash starts with `prefix`, on all nodes that answer.
-async fn find_on_all_nodes(prefix: &str, app: &App) -> Result<BTreeMap<AssetId, HashSet<Hash>>, Failure> {
+async fn find_on_all_nodes(
+    prefix: &str,
+    app: &App,
+) -> Result<BTreeMap<AssetId, HashSet<Hash>>, Failure> {
     let nodes = NodeConnection::open_all(app).await?;
-    let find = async |at: Result<NodeConnection, Failure>| chunk::find_by_prefix(prefix, None, &at?, app).await;
+    let find = async |at: Result<NodeConnection, Failure>| {
+        chunk::find_by_prefix(prefix, None, &at?, app).await
+    };
     let found = join_all(nodes.into_iter().map(find)).await;
     let mut held = BTreeMap::<AssetId, HashSet<Hash>>::new();
     for info in found.into_iter().filter_map(Result::ok).flatten() {
@@ -124,7 +139,8 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
             statuses: statuses.clone(),
             words: Vec::new(),
         };
-        let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+        let list =
+            |client: Client, request| async move { client.meta().list_videos(request).await };
         let page = app.query("ListVideos", request, list).await?;
         if let Some(video) = page.items.into_iter().find(|video| video.asset == asset.0) {
             return Ok(video.id);
@@ -139,7 +155,11 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
     }
 }
 
-async fn locate_chunks(manifest: &VideoManifest, args: &LocateArgs, app: &App) -> Result<Vec<ChunkLocation>, Failure> {
+async fn locate_chunks(
+    manifest: &VideoManifest,
+    args: &LocateArgs,
+    app: &App,
+) -> Result<Vec<ChunkLocation>, Failure> {
     if let Some(name) = args.track.as_ref().filter(|name| manifest.track(name).is_none()) {
         let mut failure = Failure::new(ErrorCode::NotFound, format!("no track `{name}`"));
         failure.why.extend(manifest.tracks.iter().map(|track| track.name.clone()));
@@ -147,7 +167,11 @@ async fn locate_chunks(manifest: &VideoManifest, args: &LocateArgs, app: &App) -
     }
     let has_handoffs = has_handoffs(manifest, app).await?;
     let mut all = Vec::new();
-    for track in manifest.tracks.iter().filter(|track| args.track.as_ref().is_none_or(|name| *name == track.name)) {
+    for track in manifest
+        .tracks
+        .iter()
+        .filter(|track| args.track.as_ref().is_none_or(|name| *name == track.name))
+    {
         for (no, named) in (0..).zip(&track.parts) {
             let segments = named.first_segment..named.first_segment.saturating_add(named.segments);
             if args.segment.is_some_and(|segment| !segments.contains(&segment)) {
@@ -164,22 +188,26 @@ async fn locate_chunks(manifest: &VideoManifest, args: &LocateArgs, app: &App) -
 /// Whether handoffs and missing replicas in the parts are still true: repair ends all of them in one step.
 async fn has_handoffs(manifest: &VideoManifest, app: &App) -> Result<bool, Failure> {
     let (consistency, video) = (app.consistency(), manifest.id.to_string());
-    let request = v1::ListRedundancyRequest { consistency, video, ..v1::ListRedundancyRequest::default() };
-    let list = |client: Client, request| async move { client.meta().list_redundancy(request).await };
+    let request =
+        v1::ListRedundancyRequest { consistency, video, ..v1::ListRedundancyRequest::default() };
+    let list =
+        |client: Client, request| async move { client.meta().list_redundancy(request).await };
     let answer = app.query("ListRedundancy", request, list).await?;
     Ok(answer.items.iter().any(|info| info.stand_ins + info.owed > 0))
 }
 
 /// The chunks of a part in play order. The parity of a stripe follows its data.
 fn locate_part(manifest: &VideoManifest, part: &Part, has_handoffs: bool) -> Vec<ChunkLocation> {
-    let mut segments =
-        (part.first_segment..).zip(&part.segments).flat_map(|(no, segment)| segment.chunks.iter().map(move |_| no));
+    let mut segments = (part.first_segment..)
+        .zip(&part.segments)
+        .flat_map(|(no, segment)| segment.chunks.iter().map(move |_| no));
     let misplaced = if has_handoffs { part.misplaced.as_slice() } else { &[] };
     let of_group = |group: ChunkGroup| {
         let members = group.members.len();
         let segments: Vec<_> = segments.by_ref().take(group.data_count).collect();
-        let chunk =
-            |member: usize| locate_member(manifest, part, &group, member, segments.get(member).copied(), misplaced);
+        let chunk = |member: usize| {
+            locate_member(manifest, part, &group, member, segments.get(member).copied(), misplaced)
+        };
         (0..members).map(chunk).collect::<Vec<_>>()
     };
     part.groups(manifest.asset, manifest.scheme).flat_map(of_group).collect()
@@ -195,15 +223,19 @@ fn locate_member(
 ) -> ChunkLocation {
     let nodes_by = |layout: &Layout| {
         let nodes = layout.nodes_for(&group.key, group.width);
-        group.location_indexes(member).filter_map(|index| nodes.get(index).copied()).collect::<Vec<_>>()
+        group
+            .location_indexes(member)
+            .filter_map(|index| nodes.get(index).copied())
+            .collect::<Vec<_>>()
     };
     let chunk = group.members[member];
     let assigned = manifest.layouts.first().map(&nodes_by).unwrap_or_default();
     let newer = manifest.layouts.iter().skip(1).map(|layout| (layout.epoch, nodes_by(layout)));
     let mut newer: Vec<_> = newer.filter(|(_, nodes)| *nodes != assigned).collect();
     newer.dedup_by(|later, earlier| later.1 == earlier.1);
-    let handoffs =
-        misplaced.iter().filter(|replica| replica.chunk == chunk.hash && assigned.contains(&replica.location));
+    let handoffs = misplaced
+        .iter()
+        .filter(|replica| replica.chunk == chunk.hash && assigned.contains(&replica.location));
     ChunkLocation {
         track: part.track.clone(),
         segment,
@@ -233,14 +265,17 @@ fn state_name(state: ChunkCheckResult) -> Option<&'static str> {
 /// Asks every node which of these chunks it has.
 async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Result<Exit, Failure> {
     let mut known = HashSet::new();
-    let hashes: Vec<Hash> = chunks.iter().map(|chunk| chunk.hash).filter(|hash| known.insert(*hash)).collect();
+    let hashes: Vec<Hash> =
+        chunks.iter().map(|chunk| chunk.hash).filter(|hash| known.insert(*hash)).collect();
     let ask = async |at: Result<NodeConnection, Failure>| {
         let at = at?;
         let mut states = Vec::new();
         for some in hashes.chunks(CHECK_HASHES) {
             let hashes = some.iter().flat_map(|hash| hash.0).collect();
             let request = v1::CheckChunksRequest { asset: asset.0, hashes, index: 0, deep: false };
-            states.extend(app.call_node("CheckChunks", at.client.admin().check_chunks(request)).await?.states);
+            states.extend(
+                app.call_node("CheckChunks", at.client.admin().check_chunks(request)).await?.states,
+            );
         }
         Ok::<_, Failure>((at.node, states))
     };
@@ -250,7 +285,10 @@ async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Resul
         match answer {
             Ok((node, states)) => {
                 for (hash, state) in hashes.iter().zip(states) {
-                    holders.entry(*hash).or_default().extend(state_name(state.into()).map(|state| (node, state)));
+                    holders
+                        .entry(*hash)
+                        .or_default()
+                        .extend(state_name(state.into()).map(|state| (node, state)));
                 }
             }
             Err(failure) => {

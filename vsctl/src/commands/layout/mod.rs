@@ -17,8 +17,8 @@ use crate::{
     app::App,
     output::{self, style::Style},
     tables::layout::{
-        BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES, NodeBalanceRow,
-        layout_nodes,
+        BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES,
+        NodeBalanceRow, layout_nodes,
     },
 };
 
@@ -73,12 +73,18 @@ pub(crate) async fn run(command: LayoutCommand, app: &App) -> anyhow::Result<Exi
     }
 }
 
-async fn fetch_layout(epoch: Option<Epoch>, app: &App) -> Result<(v1::GetLayoutResponse, Layout), Failure> {
-    let request = v1::GetLayoutRequest { consistency: app.consistency(), epoch: epoch.map(|epoch| epoch.0) };
+async fn fetch_layout(
+    epoch: Option<Epoch>,
+    app: &App,
+) -> Result<(v1::GetLayoutResponse, Layout), Failure> {
+    let request =
+        v1::GetLayoutRequest { consistency: app.consistency(), epoch: epoch.map(|epoch| epoch.0) };
     let get = |client: Client, request| async move { client.admin().get_layout(request).await };
     let mut answer = app.query("GetLayout", request, get).await?;
     app.print_staleness(answer.age_ms);
-    let invalid = |why: String| Failure::new(ErrorCode::Integrity, "the server sent an invalid layout").because(why);
+    let invalid = |why: String| {
+        Failure::new(ErrorCode::Integrity, "the server sent an invalid layout").because(why)
+    };
     let layout = answer.layout.take().ok_or_else(|| invalid("it is missing".to_owned()))?;
     let layout = Layout::try_from(layout).map_err(|error| invalid(error.to_string()))?;
     Ok((answer, layout))
@@ -94,12 +100,14 @@ async fn show(args: &ShowArgs, app: &App) -> anyhow::Result<Exit> {
 
 fn render_text(answer: &v1::GetLayoutResponse, layout: &Layout, style: &Style) -> String {
     let (slots, width) = (layout.slots().len(), layout.slots().first().map_or(0, Vec::len));
-    let mut words = vec![format!("epoch {}", layout.epoch.0), format!("{slots} slots of {width} nodes")];
+    let mut words =
+        vec![format!("epoch {}", layout.epoch.0), format!("{slots} slots of {width} nodes")];
     if layout.epoch.0 != answer.current {
         words.insert(1, format!("the current one is {}", answer.current));
     }
     let uses = answer.epochs.iter().filter(|used| used.assets > 0);
-    let uses: Vec<_> = uses.map(|used| format!("{} by epoch {}", used.assets, used.epoch)).collect();
+    let uses: Vec<_> =
+        uses.map(|used| format!("{} by epoch {}", used.assets, used.epoch)).collect();
     if !uses.is_empty() {
         words.push(format!("assets placed: {}", uses.join(", ")));
     }
@@ -114,7 +122,10 @@ async fn balance(app: &App) -> anyhow::Result<Exit> {
     let spread = std_over_mean(&rows);
     let balance = BalanceRow::new(layout.epoch, rows.clone(), spread);
     output::item(&app.style, &BALANCE, &balance, |_, style| {
-        let spread = spread.map_or_else(|| "nothing is stored".to_owned(), |spread| format!("{:.1} %", spread * 100.0));
+        let spread = spread.map_or_else(
+            || "nothing is stored".to_owned(),
+            |spread| format!("{:.1} %", spread * 100.0),
+        );
         let epoch = layout.epoch.0;
         output::table(style, &NODE_BALANCES, &rows)
             + &format!("epoch {epoch} · standard deviation over mean: {spread}\n")
@@ -124,7 +135,8 @@ async fn balance(app: &App) -> anyhow::Result<Exit> {
 
 fn balanced(layout: &Layout, infos: &[v1::NodeInfo]) -> Vec<NodeBalanceRow> {
     let info = |id: NodeId| infos.iter().find(|info| info.id == id.0);
-    let stored = layout.nodes.iter().filter_map(|node| info(node.id)).map(|info| info.chunk_bytes).sum();
+    let stored =
+        layout.nodes.iter().filter_map(|node| info(node.id)).map(|info| info.chunk_bytes).sum();
     let weights = layout.nodes.iter().map(|node| u64::from(node.weight_milli)).sum();
     let row = |(node, row): (&LayoutNode, LayoutNodeRow)| {
         NodeBalanceRow::new(row, share(node.weight_milli.into(), weights), info(node.id), stored)
@@ -135,7 +147,8 @@ fn balanced(layout: &Layout, infos: &[v1::NodeInfo]) -> Vec<NodeBalanceRow> {
 /// Of what each node stores for its weight.
 #[allow(clippy::cast_precision_loss, reason = "a handful of nodes")]
 fn std_over_mean(rows: &[NodeBalanceRow]) -> Option<f64> {
-    let filled: Vec<f64> = rows.iter().filter_map(|row| row.deviation).map(|deviation| 1.0 + deviation).collect();
+    let filled: Vec<f64> =
+        rows.iter().filter_map(|row| row.deviation).map(|deviation| 1.0 + deviation).collect();
     let mean = filled.iter().sum::<f64>() / filled.len() as f64;
     let variance = filled.iter().map(|one| (one - mean).powi(2)).sum::<f64>() / filled.len() as f64;
     (!filled.is_empty() && mean > 0.0).then(|| variance.sqrt() / mean)
@@ -155,7 +168,8 @@ mod tests {
             weight_milli,
             desired_state: DesiredState::In,
         };
-        let layout = Layout::new(Epoch(1), vec![node(1, 2_000), node(2, 1_000)], vec![vec![0, 1]]).expect("valid");
+        let layout = Layout::new(Epoch(1), vec![node(1, 2_000), node(2, 1_000)], vec![vec![0, 1]])
+            .expect("valid");
         let info = |id, chunk_bytes| v1::NodeInfo { id, chunk_bytes, ..v1::NodeInfo::default() };
         let even = balanced(&layout, &[info(1, 200), info(2, 100), info(3, 999)]);
         assert_eq!(std_over_mean(&even).map(|spread| spread < 1e-9), Some(true), "{even:?}");

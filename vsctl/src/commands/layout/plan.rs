@@ -61,7 +61,11 @@ impl PlanArgs {
     /// One change for each node.
     fn changes(&self) -> Result<Vec<NodeChange>, Failure> {
         let wish = |wish: NodeWish| {
-            move |node: &NodeId| NodeChange { node: node.0, wish: wish.into(), ..NodeChange::default() }
+            move |node: &NodeId| NodeChange {
+                node: node.0,
+                wish: wish.into(),
+                ..NodeChange::default()
+            }
         };
         let wishes = self.drain.iter().map(wish(NodeWish::Draining));
         let wishes = wishes.chain(self.undrain.iter().map(wish(NodeWish::In)));
@@ -69,12 +73,16 @@ impl PlanArgs {
         let mut known = BTreeMap::new();
         for change in wishes.chain(self.weight.iter().cloned()).chain(self.zone.iter().cloned()) {
             let kept = known.entry(change.node).or_insert_with(NodeChange::default);
-            let is_given_twice = (kept.wish() != NodeWish::Unspecified && change.wish() != NodeWish::Unspecified)
+            let is_given_twice = (kept.wish() != NodeWish::Unspecified
+                && change.wish() != NodeWish::Unspecified)
                 || (kept.weight_milli.is_some() && change.weight_milli.is_some())
                 || (kept.zone.is_some() && change.zone.is_some());
             if is_given_twice {
                 let node = NodeId(change.node);
-                return Err(Failure::new(ErrorCode::Invalid, format!("{node} cannot be changed in two ways at once")));
+                return Err(Failure::new(
+                    ErrorCode::Invalid,
+                    format!("{node} cannot be changed in two ways at once"),
+                ));
             }
             *kept = NodeChange {
                 node: change.node,
@@ -93,12 +101,21 @@ fn parse_new_node(text: &str) -> Result<NodeChange, String> {
         None => (text, None),
     };
     let zone = named("zone", zone)?;
-    Ok(NodeChange { zone: Some(zone), weight_milli, wish: NodeWish::In.into(), ..NodeChange::default() })
+    Ok(NodeChange {
+        zone: Some(zone),
+        weight_milli,
+        wish: NodeWish::In.into(),
+        ..NodeChange::default()
+    })
 }
 
 fn parse_node_weight(text: &str) -> Result<NodeChange, String> {
     let (node, share) = node_and(text, "n2=0.5")?;
-    Ok(NodeChange { node: node.0, weight_milli: Some(parse_weight(share)?), ..NodeChange::default() })
+    Ok(NodeChange {
+        node: node.0,
+        weight_milli: Some(parse_weight(share)?),
+        ..NodeChange::default()
+    })
 }
 
 fn parse_node_zone(text: &str) -> Result<NodeChange, String> {
@@ -107,7 +124,8 @@ fn parse_node_zone(text: &str) -> Result<NodeChange, String> {
 }
 
 fn node_and<'a>(text: &'a str, example: &str) -> Result<(NodeId, &'a str), String> {
-    let (node, value) = text.split_once('=').ok_or_else(|| format!("a node and a value, as in {example}"))?;
+    let (node, value) =
+        text.split_once('=').ok_or_else(|| format!("a node and a value, as in {example}"))?;
     Ok((node.parse().map_err(|error| format!("{error}"))?, value))
 }
 
@@ -140,7 +158,9 @@ mod tests {
             weight_milli,
             wish: wish.into(),
         };
-        let all = changes("--add eu-2 --weight n2=0.5 --add eu-2=2 --zone n2=a=b --drain n3 --weight n3=2 --rm n4");
+        let all = changes(
+            "--add eu-2 --weight n2=0.5 --add eu-2=2 --zone n2=a=b --drain n3 --weight n3=2 --rm n4",
+        );
         let expected = [
             change(0, Some("eu-2"), None, NodeWish::In),
             change(0, Some("eu-2"), Some(2_000), NodeWish::In),
@@ -150,9 +170,14 @@ mod tests {
         ];
         assert_eq!(all.as_deref(), Some(expected.as_slice()));
         assert_eq!(changes(""), Some(vec![]));
-        for bad in
-            ["--drain n3 --rm n3", "--weight n2=1 --weight n2=2", "--add =2", "--weight n2", "--zone n2=", "--add a=-1"]
-        {
+        for bad in [
+            "--drain n3 --rm n3",
+            "--weight n2=1 --weight n2=2",
+            "--add =2",
+            "--weight n2",
+            "--zone n2=",
+            "--add a=-1",
+        ] {
             assert_eq!(changes(bad), None, "{bad}");
         }
     }

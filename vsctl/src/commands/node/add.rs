@@ -58,7 +58,12 @@ pub(crate) struct AddArgs {
 
 impl AddArgs {
     fn change(&self, node: u64) -> NodeChange {
-        NodeChange { node, zone: self.zone.clone(), weight_milli: self.weight, ..NodeChange::default() }
+        NodeChange {
+            node,
+            zone: self.zone.clone(),
+            weight_milli: self.weight,
+            ..NodeChange::default()
+        }
     }
 }
 
@@ -73,7 +78,9 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     let node = NodeId(info.id);
     if info.state == "draining" {
         let failure = Failure::new(ErrorCode::Conflict, format!("{node} is draining"));
-        return Err(failure.hint(format!("let it take data again: `vsctl node undrain {node}`")).into());
+        return Err(failure
+            .hint(format!("let it take data again: `vsctl node undrain {node}`"))
+            .into());
     }
     let (before, began) = (fetch_move_stats(app).await?, Instant::now());
     RebalancePlan::for_new_node(args.change(info.id), app).await?.announce(app)?;
@@ -84,11 +91,16 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
         app.print_message(REBALANCE_HINT);
         return Ok(Exit::Ok);
     }
-    app.set_interrupt_message(Some("interrupted; the move goes on: vsctl rebalance status".to_owned()));
+    app.set_interrupt_message(Some(
+        "interrupted; the move goes on: vsctl rebalance status".to_owned(),
+    ));
     let epoch = wait_until_in_layout(&info, epoch, app).await?;
     wait_until_moved(node, epoch, app).await?;
     app.set_interrupt_message(None);
-    let moved = MoveStats { took_ms: millis(began.elapsed()), ..moved_since(&before, &fetch_move_stats(app).await?) };
+    let moved = MoveStats {
+        took_ms: millis(began.elapsed()),
+        ..moved_since(&before, &fetch_move_stats(app).await?)
+    };
     let now = fetch_nodes(app).await?;
     let info = now.iter().find(|now| now.id == info.id).unwrap_or(&info);
     write_result(info, None, &moved, app, || move_summary("added", node, &moved, app))
@@ -109,11 +121,16 @@ async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Fa
         }
         if began.elapsed() + POLL_INTERVAL >= limit {
             let limit = human_duration(limit);
-            let mut failure =
-                Failure::new(ErrorCode::Timeout, format!("no node joined as {} within {limit}", sanitize(addr)));
-            failure.why.extend(nodes.iter().map(|info| format!("{}  {}", NodeId(info.id), sanitize(&info.addr))));
+            let mut failure = Failure::new(
+                ErrorCode::Timeout,
+                format!("no node joined as {} within {limit}", sanitize(addr)),
+            );
+            failure.why.extend(
+                nodes.iter().map(|info| format!("{}  {}", NodeId(info.id), sanitize(&info.addr))),
+            );
             let (member, addr) = (app.cluster().addr(), shell_quote(addr));
-            return Err(failure.hint(format!("start it there: `vsd serve --join {member} --advertise {addr}`")));
+            return Err(failure
+                .hint(format!("start it there: `vsd serve --join {member} --advertise {addr}`")));
         }
         if !is_announced {
             app.print_message(&format!("waiting for {} to join", sanitize(addr)));
@@ -124,12 +141,20 @@ async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Fa
 }
 
 /// Sets the zone and weight. Returns the changed node, and the epoch at the time of the change.
-async fn set(info: v1::NodeInfo, args: &AddArgs, app: &App) -> Result<(v1::NodeInfo, Option<u64>), Failure> {
+async fn set(
+    info: v1::NodeInfo,
+    args: &AddArgs,
+    app: &App,
+) -> Result<(v1::NodeInfo, Option<u64>), Failure> {
     if args.zone.is_none() && args.weight.is_none() {
         return Ok((info, None));
     }
-    let request =
-        v1::SetNodeRequest { node: info.id, zone: args.zone.clone(), weight_milli: args.weight, dry_run: false };
+    let request = v1::SetNodeRequest {
+        node: info.id,
+        zone: args.zone.clone(),
+        weight_milli: args.weight,
+        dry_run: false,
+    };
     let set = |client: Client, request| async move { client.admin().set_node(request).await };
     let answer = app.mutate("SetNode", request, set).await?;
     Ok((answer.node.unwrap_or(info), answer.changed.then_some(answer.epoch)))
@@ -137,11 +162,17 @@ async fn set(info: v1::NodeInfo, args: &AddArgs, app: &App) -> Result<(v1::NodeI
 
 /// Waits for a layout that has the node with its zone and weight, and returns its epoch. `changed_at` is the epoch at the time of
 /// the change.
-async fn wait_until_in_layout(info: &v1::NodeInfo, changed_at: Option<u64>, app: &App) -> Result<u64, Failure> {
+async fn wait_until_in_layout(
+    info: &v1::NodeInfo,
+    changed_at: Option<u64>,
+    app: &App,
+) -> Result<u64, Failure> {
     let node = NodeId(info.id);
     if !info.roles.iter().any(|role| role == "storage") {
-        let failure =
-            Failure::new(ErrorCode::Conflict, format!("{node} takes no data: it does not have the storage role"));
+        let failure = Failure::new(
+            ErrorCode::Conflict,
+            format!("{node} takes no data: it does not have the storage role"),
+        );
         return Err(failure.hint("start it with the storage role: `vsd serve --role storage`"));
     }
     let mut is_announced = false;
@@ -152,8 +183,8 @@ async fn wait_until_in_layout(info: &v1::NodeInfo, changed_at: Option<u64>, app:
         let layout = answer.layout.unwrap_or_default();
         let has = |node: &v1::LayoutNode| {
             // a node that fills up gets a lower weight than it was set to
-            let has_weight =
-                node.weight_milli == info.weight_milli || changed_at.is_none_or(|epoch| layout.epoch > epoch);
+            let has_weight = node.weight_milli == info.weight_milli
+                || changed_at.is_none_or(|epoch| layout.epoch > epoch);
             node.id == info.id && node.zone == info.zone && has_weight
         };
         if layout.nodes.iter().any(has) {
@@ -216,15 +247,24 @@ mod tests {
 
     #[test]
     fn counts_only_data_moved_since() {
-        let moved = |chunks, reads_failed| MoveStats { chunks, bytes: chunks << 20, took_ms: 9, reads_failed };
+        let moved = |chunks, reads_failed| MoveStats {
+            chunks,
+            bytes: chunks << 20,
+            took_ms: 9,
+            reads_failed,
+        };
         let before = HashMap::from([(1, moved(7, Some(2))), (2, moved(5, Some(1)))]);
-        let now = HashMap::from([(1, moved(7, Some(2))), (2, moved(8, Some(2))), (3, moved(2, None))]);
+        let now =
+            HashMap::from([(1, moved(7, Some(2))), (2, moved(8, Some(2))), (3, moved(2, None))]);
         assert_eq!(
             moved_since(&before, &now),
             MoveStats { chunks: 5, bytes: 5 << 20, took_ms: 0, reads_failed: Some(1) }
         );
         assert_eq!(moved_since(&now, &now).chunks, 0);
-        assert_eq!(moved_since(&HashMap::new(), &HashMap::from([(3, moved(2, None))])).reads_failed, None);
+        assert_eq!(
+            moved_since(&HashMap::new(), &HashMap::from([(3, moved(2, None))])).reads_failed,
+            None
+        );
     }
 
     #[test]

@@ -128,7 +128,11 @@ pub(crate) async fn drain(args: &DrainArgs, app: &App) -> anyhow::Result<Exit> {
     wait_and_report(&info, answer.job, "drained", !args.wait.waits(), app).await
 }
 
-async fn ask_to_drain(node: NodeId, undrain: bool, app: &App) -> Result<v1::DrainNodeResponse, Failure> {
+async fn ask_to_drain(
+    node: NodeId,
+    undrain: bool,
+    app: &App,
+) -> Result<v1::DrainNodeResponse, Failure> {
     let request = v1::DrainNodeRequest { node: node.0, undrain, dry_run: app.dry_run };
     let drain = |client: Client, request| async move { client.admin().drain_node(request).await };
     app.mutate("DrainNode", request, drain).await
@@ -149,7 +153,9 @@ pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exi
             format!("{node} is not draining: nothing to change\n")
         });
     }
-    write_result(&info, None, &MoveStats::default(), app, || format!("✓ {node} takes data again\n"))?;
+    write_result(&info, None, &MoveStats::default(), app, || {
+        format!("✓ {node} takes data again\n")
+    })?;
     app.print_message(REBALANCE_HINT);
     Ok(Exit::Ok)
 }
@@ -164,10 +170,13 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
         Err(failure) if failure.code != ErrorCode::NoSpace => return Err(failure.into()),
         expected => expected,
     };
-    let was_removed = |answer: &v1::RemoveNodeResponse| !answer.changed && node_state(answer) == "out";
+    let was_removed =
+        |answer: &v1::RemoveNodeResponse| !answer.changed && node_state(answer) == "out";
     if let Some(answer) = expected.as_ref().ok().filter(|answer| was_removed(answer)) {
         let info = answer.node.clone().unwrap_or_default();
-        return write_result(&info, None, &MoveStats::default(), app, || format!("{node} is removed already\n"));
+        return write_result(&info, None, &MoveStats::default(), app, || {
+            format!("{node} is removed already\n")
+        });
     }
     RebalancePlan::for_node(node, NodeWish::Out, app).await?.announce(app)?;
     let expected = expected?;
@@ -220,10 +229,14 @@ async fn wait_and_report(
 ) -> anyhow::Result<Exit> {
     let node = NodeId(info.id);
     let Some(job) = job.map(JobId) else {
-        return write_result(info, None, &MoveStats::default(), app, || format!("✓ {node} is {done} already\n"));
+        return write_result(info, None, &MoveStats::default(), app, || {
+            format!("✓ {node} is {done} already\n")
+        });
     };
     if no_wait {
-        write_result(info, Some(job), &MoveStats::default(), app, || format!("✓ {node} will be {done} by {job}\n"))?;
+        write_result(info, Some(job), &MoveStats::default(), app, || {
+            format!("✓ {node} will be {done} by {job}\n")
+        })?;
         app.print_message(&format!("  watch it: vsctl job watch {job}"));
         return Ok(Exit::Ok);
     }
@@ -241,7 +254,8 @@ async fn wait_and_report(
 
 /// `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s`.
 pub(crate) fn move_summary(done: &str, node: NodeId, moved: &MoveStats, app: &App) -> String {
-    let failed = moved.reads_failed.map_or_else(String::new, |failed| format!(", {failed} failed reads"));
+    let failed =
+        moved.reads_failed.map_or_else(String::new, |failed| format!(", {failed} failed reads"));
     let (chunks, size) = (group_digits(moved.chunks), human::bytes(&app.style, moved.bytes));
     let took = human_duration(std::time::Duration::from_millis(moved.took_ms));
     format!("✓ {done} {node}: {chunks} chunks ({size}) moved{failed}, {took}\n")

@@ -55,7 +55,9 @@ impl NodeConnection {
     pub(crate) async fn open(args: &NodeArgs, app: &App) -> Result<Self, Failure> {
         let client = app.node_client().await?;
         let Some(node) = args.node else {
-            let answer = app.call_node("GetChunks", client.admin().get_chunks(v1::GetChunksRequest::default())).await?;
+            let answer = app
+                .call_node("GetChunks", client.admin().get_chunks(v1::GetChunksRequest::default()))
+                .await?;
             return Ok(Self { node: NodeId(answer.node), client });
         };
         Self::open_at(find_node(&fetch_nodes(app).await?, node)?, app).await

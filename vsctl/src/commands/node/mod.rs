@@ -98,8 +98,12 @@ async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
 }
 
 async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {
-    let hide = |client: Client, request| async move { client.operations().hide_node(request).await };
+    let hide =
+        |client: Client, request| async move { client.operations().hide_node(request).await };
     app.query("HideNode", v1::HideNodeRequest { node: node.0, dry_run: app.dry_run }, hide).await?;
-    app.print_change(&format!("hide {node}"), &format!("{node} is hidden; `vsctl node ls --all` lists it"));
+    app.print_change(
+        &format!("hide {node}"),
+        &format!("{node} is hidden; `vsctl node ls --all` lists it"),
+    );
     Ok(Exit::Ok)
 }

@@ -45,12 +45,24 @@ pub(crate) struct SetArgs {
 }
 
 /// Parses a decimal into thousandths.
-#[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked to be in range")]
+#[allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "checked to be in range"
+)]
 pub(crate) fn parse_weight(text: &str) -> Result<u32, String> {
-    let milli = text.parse::<f64>().ok().filter(|weight| (0.0..=WEIGHT_MAX).contains(weight)).map(|w| w * MILLI);
+    let milli = text
+        .parse::<f64>()
+        .ok()
+        .filter(|weight| (0.0..=WEIGHT_MAX).contains(weight))
+        .map(|w| w * MILLI);
     match milli {
-        Some(milli) if milli >= 0.5 && (milli - milli.round()).abs() < 1e-6 => Ok(milli.round() as u32),
-        _ => Err(format!("a weight is 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5")),
+        Some(milli) if milli >= 0.5 && (milli - milli.round()).abs() < 1e-6 => {
+            Ok(milli.round() as u32)
+        }
+        _ => {
+            Err(format!("a weight is 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5"))
+        }
     }
 }
 
@@ -73,8 +85,13 @@ pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
     }
     let row = NodeRow::new(&answer.node.unwrap_or_default(), None);
     output::item(&app.style, &NODES, &row, |row, _| {
-        let shown = format!("{}: zone {}, weight {}", args.node, text(row, "zone"), text(row, "weight"));
-        if answer.changed { format!("✓ {shown}\n") } else { format!("{shown}: nothing to change\n") }
+        let shown =
+            format!("{}: zone {}, weight {}", args.node, text(row, "zone"), text(row, "weight"));
+        if answer.changed {
+            format!("✓ {shown}\n")
+        } else {
+            format!("{shown}: nothing to change\n")
+        }
     })?;
     if answer.changed {
         app.print_message(REBALANCE_HINT);
@@ -88,7 +105,9 @@ mod tests {
 
     #[test]
     fn weights_are_decimals() {
-        for (text, milli) in [("1", 1_000), ("0.5", 500), ("0.001", 1), ("2.125", 2_125), ("1000", 1_000_000)] {
+        for (text, milli) in
+            [("1", 1_000), ("0.5", 500), ("0.001", 1), ("2.125", 2_125), ("1000", 1_000_000)]
+        {
             assert_eq!(parse_weight(text), Ok(milli));
         }
         for bad in ["", "x", "-1", "0", "0.0001", "NaN", "inf", "1000.5", "1,5"] {

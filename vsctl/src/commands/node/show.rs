@@ -68,13 +68,19 @@ pub(crate) async fn show(args: &ShowArgs, app: &App) -> anyhow::Result<Exit> {
     let member = cluster.members.iter().find(|member| member.id == info.id);
     let member = member.map(|member| MemberRow::new(member, cluster.leader));
     let latency_ms = rows_with_latency(std::slice::from_ref(info), app).await[0].latency_ms;
-    output::item(&app.style, &NODE_DETAIL, &NodeDetailRow::new(info, latency_ms, member), render_text)?;
+    output::item(
+        &app.style,
+        &NODE_DETAIL,
+        &NodeDetailRow::new(info, latency_ms, member),
+        render_text,
+    )?;
     Ok(Exit::Ok)
 }
 
 fn render_text(node: &Value, style: &Style) -> String {
     let heard = node["heard_ms"].as_u64().map(Duration::from_millis);
-    let heard = heard.map_or_else(|| "never".to_owned(), |ago| format!("{} ago", human_duration(ago)));
+    let heard =
+        heard.map_or_else(|| "never".to_owned(), |ago| format!("{} ago", human_duration(ago)));
     let mut lines = vec![
         format!("{}  {}  {}", text(node, "id"), text(node, "addr"), text(node, "state")),
         format!("  roles     {}", comma_separated(node, "roles")),
@@ -117,12 +123,18 @@ pub(crate) async fn ping(args: &PingArgs, app: &App) -> anyhow::Result<Exit> {
     let code = if is_unreachable { ErrorCode::Unreachable } else { ErrorCode::Partial };
     let what = format!("{} of {} nodes did not answer every ping", missing.len(), rows.len());
     let mut failure = Failure::new(code, what);
-    failure.why.extend(missing.iter().map(|row| format!("{}  {}", row.id, row.why.as_deref().unwrap_or_default())));
+    failure.why.extend(
+        missing.iter().map(|row| format!("{}  {}", row.id, row.why.as_deref().unwrap_or_default())),
+    );
     Err(failure.into())
 }
 
 /// Pings a node several times, unless the first ping fails.
-async fn measure_round_trips(info: &v1::NodeInfo, chunks: &ChunkClient, limit: Duration) -> PingRow {
+async fn measure_round_trips(
+    info: &v1::NodeInfo,
+    chunks: &ChunkClient,
+    limit: Duration,
+) -> PingRow {
     // opens the connection, so that the others measure a round trip alone, as players see it
     if let Err(error) = chunks.ping(&info.addr, limit).await {
         return PingRow::new(info, PINGS_EACH, &[], Some(error.to_string()));

@@ -41,7 +41,11 @@ pub(super) async fn send_pieces(
     }
     // the server answers only after a message that names the session
     if let Some(upload) = upload {
-        let request = v1::AppendRequest { upload, offset: sent.load(Ordering::Relaxed), data: bytes::Bytes::new() };
+        let request = v1::AppendRequest {
+            upload,
+            offset: sent.load(Ordering::Relaxed),
+            data: bytes::Bytes::new(),
+        };
         let _ = queue.send(request).await;
     }
     Ok(SendResult::All)
@@ -62,7 +66,9 @@ impl AbortOnDrop {
     pub(super) async fn result(mut self) -> Result<SendResult, Failure> {
         match tokio::time::timeout(SENDER_TIMEOUT, &mut self.0).await {
             Ok(Ok(result)) => result,
-            Ok(Err(error)) => Err(Failure::new(ErrorCode::Internal, "the sending task failed").because(error)),
+            Ok(Err(error)) => {
+                Err(Failure::new(ErrorCode::Internal, "the sending task failed").because(error))
+            }
             Err(_) => Ok(SendResult::Part),
         }
     }
@@ -104,6 +110,9 @@ impl<'a> Watchdog<'a> {
             return Ok(());
         }
         let waited = vs_core::unit::human_duration(STALL_TIMEOUT);
-        Err(Failure::new(ErrorCode::Unreachable, format!("the server accepted no data for {waited}")))
+        Err(Failure::new(
+            ErrorCode::Unreachable,
+            format!("the server accepted no data for {waited}"),
+        ))
     }
 }

@@ -21,7 +21,9 @@ use vs_core::{
 
 use super::{
     files::{Input, InputResult},
-    one_file::{DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file},
+    one_file::{
+        DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file,
+    },
     options::{Redundancy, VideoOptions},
     resume::{delete_finished, records_of_other_clusters},
     source::FileSource,
@@ -43,22 +45,36 @@ pub(crate) fn validate_input(input: InputResult) -> InputResult {
 }
 
 /// Prints what `--dry-run` would upload.
-pub(crate) fn print_upload_plan(inputs: Vec<InputResult>, options: &VideoOptions, app: &App) -> anyhow::Result<Exit> {
+pub(crate) fn print_upload_plan(
+    inputs: Vec<InputResult>,
+    options: &VideoOptions,
+    app: &App,
+) -> anyhow::Result<Exit> {
     let (mut failures, mut planned) = (Vec::new(), 0);
     for input in inputs {
         let described = input.map_err(|(_, failure)| failure).and_then(|input| match &input {
             Input::File(path, sidecars) => {
                 let size = human_bytes(FileSource::open(path)?.version.size);
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                let with: String =
-                    sidecars.iter().map(|sidecar| format!(", with {}", sidecar.path.display())).collect();
-                Ok(format!("{} ({size}) as {}{with}", input.name(), options.for_file(path, &[]).title_of(&name)))
+                let with: String = sidecars
+                    .iter()
+                    .map(|sidecar| format!(", with {}", sidecar.path.display()))
+                    .collect();
+                Ok(format!(
+                    "{} ({size}) as {}{with}",
+                    input.name(),
+                    options.for_file(path, &[]).title_of(&name)
+                ))
             }
             Input::Stdin => Ok(format!("standard input as {}", options.title_of("stdin"))),
         });
         match described {
             Ok(text) => {
-                app.print_plan(&format!("plan: upload {}, redundancy {}", sanitize(&text), options.redundancy));
+                app.print_plan(&format!(
+                    "plan: upload {}, redundancy {}",
+                    sanitize(&text),
+                    options.redundancy
+                ));
                 planned += 1;
             }
             Err(failure) => failures.push(failure),
@@ -103,7 +119,9 @@ impl Batch {
             }
             let outcome = match input {
                 Ok(input) => upload_file(&input, total == 1, &self.transfer, &reporter, app).await,
-                Err((path, failure)) => UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() },
+                Err((path, failure)) => {
+                    UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
+                }
             };
             if outcome.failure.is_some() && !self.continue_on_error {
                 stop.store(true, Ordering::Relaxed);
@@ -116,7 +134,9 @@ impl Batch {
         let note_progress = |result: &BatchResult| {
             if total > 1 {
                 let summary = self.summary(result, total);
-                app.set_interrupt_message(Some(format!("interrupted; {summary}\nresume with: {again}")));
+                app.set_interrupt_message(Some(format!(
+                    "interrupted; {summary}\nresume with: {again}"
+                )));
             }
         };
         note_progress(&result);
@@ -142,11 +162,18 @@ impl Batch {
 
     /// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
     fn check_same_cluster(&self, inputs: &[InputResult], app: &App) -> Result<(), Failure> {
-        let (Ok(dir), Ok(now)) = (config_file::state_dir(), self.transfer.cluster.parse()) else { return Ok(()) };
-        let path = |input: &Input| if let Input::File(path, _) = input { path.canonicalize().ok() } else { None };
+        let (Ok(dir), Ok(now)) = (config_file::state_dir(), self.transfer.cluster.parse()) else {
+            return Ok(());
+        };
+        let path = |input: &Input| {
+            if let Input::File(path, _) = input { path.canonicalize().ok() } else { None }
+        };
         let paths: HashSet<_> = inputs.iter().flatten().filter_map(path).collect();
-        for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value) {
-            let Some(cluster) = record.cluster.filter(|_| paths.contains(&record.path)) else { continue };
+        for (file, record) in records_of_other_clusters(&dir, now, &app.connection.endpoints.value)
+        {
+            let Some(cluster) = record.cluster.filter(|_| paths.contains(&record.path)) else {
+                continue;
+            };
             if self.transfer.resumable {
                 return Err(Failure::new(
                     ErrorCode::OtherCluster,
@@ -162,14 +189,24 @@ impl Batch {
 
     /// How many files ended how, and each that was not simply uploaded.
     fn summary(&self, result: &BatchResult, total: usize) -> String {
-        let counts =
-            [(result.known, "already in the library"), (result.failed, "failed"), (total - result.rows.len(), "left")];
+        let counts = [
+            (result.known, "already in the library"),
+            (result.failed, "failed"),
+            (total - result.rows.len(), "left"),
+        ];
         let mut text = format!("{} uploaded", result.done - result.known);
-        text.extend(counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!(", {count} {what}")));
+        text.extend(
+            counts
+                .iter()
+                .filter(|(count, _)| *count > 0)
+                .map(|(count, what)| format!(", {count} {what}")),
+        );
         if self.other_files > 0 {
             text += &format!(", {} skipped", counted(self.other_files, "other file"));
         }
-        if let sidecars @ 1.. = result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len() {
+        if let sidecars @ 1.. =
+            result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len()
+        {
             text += &format!(" ({sidecars} kept as subtitles or posters)");
         }
         text + &result.notes
@@ -179,9 +216,12 @@ impl Batch {
     fn report(&self, outcome: &UploadOutcome, total: usize, app: &App) -> anyhow::Result<()> {
         let row = UploadOutcomeRow::new(outcome);
         if let (Some(file), Some(id)) = (&self.id_file, &row.video_id) {
-            let mut file = file.lock().map_err(|_| Failure::new(ErrorCode::Internal, "the id file is locked"))?;
-            writeln!(file, "{id}")
-                .map_err(|error| Failure::new(ErrorCode::LocalFile, "cannot write the id file").because(error))?;
+            let mut file = file
+                .lock()
+                .map_err(|_| Failure::new(ErrorCode::Internal, "the id file is locked"))?;
+            writeln!(file, "{id}").map_err(|error| {
+                Failure::new(ErrorCode::LocalFile, "cannot write the id file").because(error)
+            })?;
         }
         if let Some(failure) = &outcome.failure {
             let mut failure = failure.clone();
@@ -194,13 +234,19 @@ impl Batch {
             app.print_message(&sanitize(&format!("! {}: {warning}", row.path)));
         }
         let redundancy = self.transfer.options.redundancy;
-        if let Some(id) = row.video_id.as_ref().filter(|_| row.deduplicated && redundancy != Redundancy::Auto) {
+        if let Some(id) =
+            row.video_id.as_ref().filter(|_| row.deduplicated && redundancy != Redundancy::Auto)
+        {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
-            app.print_message(&format!("! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"));
+            app.print_message(&format!(
+                "! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"
+            ));
         }
         match app.style.format {
             OutputFormat::Jsonl => output::append(&app.style, &UPLOAD_OUTCOMES, &[row]),
-            OutputFormat::Name if outcome.failure.is_none() => output::append(&app.style, &UPLOAD_OUTCOMES, &[row]),
+            OutputFormat::Name if outcome.failure.is_none() => {
+                output::append(&app.style, &UPLOAD_OUTCOMES, &[row])
+            }
             OutputFormat::Table if app.style.columns.is_empty() && outcome.failure.is_none() => {
                 output::write(&format!("{}\n", outcome.summary(&app.style)))?;
                 if !row.sidecars.is_empty() {
@@ -221,13 +267,18 @@ impl Batch {
             // each failure was reported already
             return Ok(first.code.exit_status());
         }
-        let mut failure = Failure::new(ErrorCode::Partial, format!("{} of {total} files were uploaded", result.done));
+        let mut failure = Failure::new(
+            ErrorCode::Partial,
+            format!("{} of {total} files were uploaded", result.done),
+        );
         let skipped = total - result.done - result.failed;
         if skipped > 0 {
-            failure = failure.because(format!("{} failed, {skipped} were not tried", result.failed));
+            failure =
+                failure.because(format!("{} failed, {skipped} were not tried", result.failed));
         }
         if !self.continue_on_error {
-            failure = failure.hint("to go on with other files when one fails, add `--continue-on-error`");
+            failure =
+                failure.hint("to go on with other files when one fails, add `--continue-on-error`");
         }
         Err(failure.into())
     }
@@ -236,20 +287,28 @@ impl Batch {
 impl BatchResult {
     fn add(&mut self, outcome: UploadOutcome) {
         let row = UploadOutcomeRow::new(&outcome);
-        let known = outcome.duplicate_note().filter(|_| !row.restored && !outcome.is_new_video && row.error.is_none());
+        let known = outcome
+            .duplicate_note()
+            .filter(|_| !row.restored && !outcome.is_new_video && row.error.is_none());
         self.known += usize::from(known.is_some());
-        for (label, notes) in
-            [("known  ", known.as_slice()), ("warning", &row.warnings), ("failed ", row.error.as_slice())]
-        {
-            self.notes
-                .extend(notes.iter().map(|note| format!("\n  {label}  {}: {}", sanitize(&row.path), sanitize(note))));
+        for (label, notes) in [
+            ("known  ", known.as_slice()),
+            ("warning", &row.warnings),
+            ("failed ", row.error.as_slice()),
+        ] {
+            self.notes.extend(
+                notes.iter().map(|note| {
+                    format!("\n  {label}  {}: {}", sanitize(&row.path), sanitize(note))
+                }),
+            );
         }
         self.rows.push(row);
         self.records.extend(outcome.record);
         match outcome.failure {
             Some(failure) => {
                 self.failed += 1;
-                self.is_worth_resuming |= failure.code.is_retryable() || failure.code == ErrorCode::NoSpace;
+                self.is_worth_resuming |=
+                    failure.code.is_retryable() || failure.code == ErrorCode::NoSpace;
                 self.first_failure.get_or_insert(failure);
             }
             None => self.done += 1,

@@ -56,8 +56,11 @@ fn is_text(head: &[u8]) -> bool {
 
 /// A recording may start inside a packet.
 fn is_transport_stream(head: &[u8]) -> bool {
-    let is_packet_at = |at: usize| matches!(head.get(at..), Some([0x47, next, ..]) if *next != 0x47);
-    PACKET_BYTES.into_iter().any(|bytes| (0..bytes).any(|start| (0..16).all(|nth| is_packet_at(start + nth * bytes))))
+    let is_packet_at =
+        |at: usize| matches!(head.get(at..), Some([0x47, next, ..]) if *next != 0x47);
+    PACKET_BYTES
+        .into_iter()
+        .any(|bytes| (0..bytes).any(|start| (0..16).all(|nth| is_packet_at(start + nth * bytes))))
 }
 
 /// Containers of the server that `infer` knows only in part.

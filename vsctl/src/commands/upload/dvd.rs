@@ -15,20 +15,25 @@ pub(super) fn title_sets(folder: &Path) -> Vec<Vec<PathBuf>> {
             sets.entry(set).or_default().insert(part, path);
         }
     }
-    let mut sets: Vec<Vec<_>> = sets.into_values().map(|parts| parts.into_values().collect()).collect();
-    sets.sort_by_cached_key(|parts| Reverse(parts.iter().flat_map(fs::metadata).map(|part| part.len()).sum::<u64>()));
+    let mut sets: Vec<Vec<_>> =
+        sets.into_values().map(|parts| parts.into_values().collect()).collect();
+    sets.sort_by_cached_key(|parts| {
+        Reverse(parts.iter().flat_map(fs::metadata).map(|part| part.len()).sum::<u64>())
+    });
     sets
 }
 
 /// Whether it is a part or a menu.
 pub(super) fn is_disc_file(path: &Path) -> bool {
-    set_and_part(path).is_some() || path.file_name().is_some_and(|name| name.eq_ignore_ascii_case("VIDEO_TS.VOB"))
+    set_and_part(path).is_some()
+        || path.file_name().is_some_and(|name| name.eq_ignore_ascii_case("VIDEO_TS.VOB"))
 }
 
 /// The first part that is missing between these.
 pub(super) fn missing_part(parts: &[PathBuf]) -> Option<String> {
-    let (expected, (set, _)) =
-        (1..).zip(parts.iter().filter_map(|part| set_and_part(part))).find(|(nth, (_, part))| nth != part)?;
+    let (expected, (set, _)) = (1..)
+        .zip(parts.iter().filter_map(|part| set_and_part(part)))
+        .find(|(nth, (_, part))| nth != part)?;
     Some(format!("VTS_{set:02}_{expected}.VOB"))
 }
 

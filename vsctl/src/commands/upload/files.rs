@@ -76,13 +76,15 @@ impl FilePattern {
         // brackets and braces are common in names of videos, so they have no special meaning
         let literal = |c: char| if "[]{}".contains(c) { format!("[{c}]") } else { c.to_string() };
         let glob: String = text.trim_start_matches('/').chars().map(literal).collect();
-        let glob = GlobBuilder::new(&glob).literal_separator(true).backslash_escape(false).build()?;
+        let glob =
+            GlobBuilder::new(&glob).literal_separator(true).backslash_escape(false).build()?;
         Ok(Self { matcher: glob.compile_matcher(), is_path: text.contains('/') })
     }
 
     /// `path` is the path below the folder.
     fn matches(&self, path: &Path) -> bool {
-        let text = if self.is_path { path.as_os_str() } else { path.file_name().unwrap_or_default() };
+        let text =
+            if self.is_path { path.as_os_str() } else { path.file_name().unwrap_or_default() };
         self.matcher.is_match(text)
     }
 }
@@ -115,8 +117,9 @@ pub(crate) fn collect_inputs(
             found.add_tree(path, options);
         } else if !found.add_dvd(path, |_| true) {
             let shown = path.display().to_string();
-            let failure = Failure::new(ErrorCode::Invalid, format!("{shown} is a directory"))
-                .hint(format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)));
+            let failure = Failure::new(ErrorCode::Invalid, format!("{shown} is a directory")).hint(
+                format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)),
+            );
             found.inputs.push(Err((shown, failure)));
         }
     }
@@ -124,7 +127,10 @@ pub(crate) fn collect_inputs(
         return Err(Failure::new(ErrorCode::Invalid, "standard input can be uploaded once only"));
     }
     if found.inputs.is_empty() {
-        let why = format!("no folder or list has a video; {} skipped", counted(found.others, "other file"));
+        let why = format!(
+            "no folder or list has a video; {} skipped",
+            counted(found.others, "other file")
+        );
         return Err(Failure::new(ErrorCode::NotFound, "no file to upload").because(why));
     }
     let mut finder = SidecarFinder::default();
@@ -141,7 +147,11 @@ pub(crate) fn collect_inputs(
 /// Reads a list with a path a line.
 fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
     let fail = |error: io::Error| {
-        let code = if error.kind() == io::ErrorKind::NotFound { ErrorCode::NotFound } else { ErrorCode::LocalFile };
+        let code = if error.kind() == io::ErrorKind::NotFound {
+            ErrorCode::NotFound
+        } else {
+            ErrorCode::LocalFile
+        };
         Failure::new(code, format!("cannot read {}", path.display())).because(error)
     };
     let mut bytes = Vec::new();
@@ -157,17 +167,20 @@ fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
 /// One path for each line, also as editors on Windows save them: with a byte order mark, CR LF, or in UTF-16.
 fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
     let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(&rest.as_chunks().0.iter().copied().map(unit).collect::<Vec<_>>()).into_bytes()
+        String::from_utf16_lossy(&rest.as_chunks().0.iter().copied().map(unit).collect::<Vec<_>>())
+            .into_bytes()
     };
     let bytes = match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => rest.to_vec(),
     };
-    let lines = bytes.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
+    let lines =
+        bytes.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
     let path = |line: &[u8]| PathBuf::from(OsString::from_vec(line.to_vec()));
     // spaces at the end belong to the name only if there is such a file
-    let trimmed = |line: &[u8]| path(if path(line).exists() { line } else { line.trim_ascii_end() });
+    let trimmed =
+        |line: &[u8]| path(if path(line).exists() { line } else { line.trim_ascii_end() });
     lines.map(trimmed).filter(|path| !path.as_os_str().is_empty()).collect()
 }
 
@@ -179,12 +192,16 @@ impl FoundFiles {
     /// Returns whether the folder holds a DVD whose film is selected.
     fn add_dvd(&mut self, folder: &Path, is_selected: impl Fn(&PathBuf) -> bool) -> bool {
         let sets = dvd::title_sets(folder);
-        let Some((film, extras)) = sets.split_first().filter(|(film, _)| film.iter().all(is_selected)) else {
+        let Some((film, extras)) =
+            sets.split_first().filter(|(film, _)| film.iter().all(is_selected))
+        else {
             return false;
         };
         self.add(folder.to_owned());
-        self.warnings
-            .extend(dvd::missing_part(film).map(|part| sanitize(&format!("{} lacks {part}", folder.display()))));
+        self.warnings.extend(
+            dvd::missing_part(film)
+                .map(|part| sanitize(&format!("{} lacks {part}", folder.display()))),
+        );
         for parts in extras {
             let parts: Vec<_> = parts.iter().map(|part| shell_quote_path(part)).collect();
             self.warnings.push(sanitize(&format!(
@@ -205,20 +222,28 @@ impl FoundFiles {
         while let Some(folder) = folders.pop() {
             match entries(&folder) {
                 listed if folder != root && is_hidden(&folder) => {
-                    self.others += listed.map_or(0, |(files, _)| files.into_iter().filter(is_selected).count());
+                    self.others += listed
+                        .map_or(0, |(files, _)| files.into_iter().filter(is_selected).count());
                 }
                 Ok((files, subfolders)) => {
                     let is_dvd = self.add_dvd(&folder, is_selected);
-                    for file in
-                        files.into_iter().filter(|file| is_selected(file) && !(is_dvd && dvd::is_disc_file(file)))
+                    for file in files
+                        .into_iter()
+                        .filter(|file| is_selected(file) && !(is_dvd && dvd::is_disc_file(file)))
                     {
-                        if !is_hidden(&file) && is_media(&file) { self.add(file) } else { self.others += 1 }
+                        if !is_hidden(&file) && is_media(&file) {
+                            self.add(file)
+                        } else {
+                            self.others += 1
+                        }
                     }
                     folders.extend(subfolders.into_iter().rev());
                 }
                 Err(error) => {
                     let shown = folder.display().to_string();
-                    let failure = Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}")).because(error);
+                    let failure =
+                        Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}"))
+                            .because(error);
                     self.inputs.push(Err((shown, failure)));
                 }
             }
@@ -263,7 +288,9 @@ mod tests {
     #[test]
     fn lists_are_read_as_editors_save_them() {
         let text = "\u{feff}é.mp4 \r\n \r\nb c.mkv";
-        for saved in [text.into(), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()] {
+        for saved in
+            [text.into(), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()]
+        {
             assert_eq!(paths_in_list(&saved), ["é.mp4", "b c.mkv"].map(PathBuf::from));
         }
     }
@@ -289,7 +316,8 @@ mod tests {
         assert_eq!(names(&options), ["a.mp4", "z.mkv", "b/c.mp4", "b/d.txt"]);
         (options.include, options.exclude) = (vec![pattern("*.mp4")], vec![pattern("b/*")]);
         assert_eq!(names(&options), ["a.mp4"]);
-        let found = collect_inputs(&[root.to_owned()], None, &FolderOptions::default()).unwrap().inputs;
+        let found =
+            collect_inputs(&[root.to_owned()], None, &FolderOptions::default()).unwrap().inputs;
         assert_eq!(found[0].as_ref().unwrap_err().1.code, ErrorCode::Invalid);
     }
 
@@ -299,9 +327,15 @@ mod tests {
         let list = dir.path().join("list");
         fs::write(&list, "a b.mp4\n\n$x.mkv\n").unwrap();
         let found = collect_inputs(&[], Some(&list), &FolderOptions::default()).unwrap().inputs;
-        assert_eq!(found, [Ok(Input::File("a b.mp4".into(), vec![])), Ok(Input::File("$x.mkv".into(), vec![]))]);
+        assert_eq!(
+            found,
+            [Ok(Input::File("a b.mp4".into(), vec![])), Ok(Input::File("$x.mkv".into(), vec![]))]
+        );
         let twice = [PathBuf::from("-"), PathBuf::from("-")];
-        assert_eq!(collect_inputs(&twice, None, &FolderOptions::default()).unwrap_err().code, ErrorCode::Invalid);
+        assert_eq!(
+            collect_inputs(&twice, None, &FolderOptions::default()).unwrap_err().code,
+            ErrorCode::Invalid
+        );
     }
 
     #[test]

@@ -35,7 +35,8 @@ impl RateLimiter {
         let begin = {
             let mut busy_until = self.busy_until.lock().await;
             let begin = busy_until.unwrap_or_else(Instant::now).max(Instant::now());
-            let takes = u64::try_from(bytes).unwrap_or(u64::MAX).saturating_mul(1_000_000) / rate.max(1);
+            let takes =
+                u64::try_from(bytes).unwrap_or(u64::MAX).saturating_mul(1_000_000) / rate.max(1);
             *busy_until = Some(begin + Duration::from_micros(takes));
             begin
         };
@@ -76,8 +77,13 @@ impl RetryBudget {
         }
         if self.last_progress.elapsed() >= self.limit {
             let waited = vs_core::unit::human_duration(self.limit);
-            let code = if failure.code == ErrorCode::NoQuorum { ErrorCode::NoQuorum } else { ErrorCode::Unreachable };
-            let mut given_up = Failure::new(code, format!("no progress for {waited}")).because(&failure.what);
+            let code = if failure.code == ErrorCode::NoQuorum {
+                ErrorCode::NoQuorum
+            } else {
+                ErrorCode::Unreachable
+            };
+            let mut given_up =
+                Failure::new(code, format!("no progress for {waited}")).because(&failure.what);
             given_up.why.extend(failure.why);
             return Err(given_up);
         }
@@ -113,6 +119,9 @@ mod tests {
         assert_eq!(budget.backoff_or_fail(refused.clone()).await, Err(refused));
         budget.limit = Duration::ZERO;
         let given_up = budget.backoff_or_fail(gone()).await.unwrap_err();
-        assert_eq!((given_up.code, given_up.why.as_slice()), (ErrorCode::Unreachable, ["gone".to_owned()].as_slice()));
+        assert_eq!(
+            (given_up.code, given_up.why.as_slice()),
+            (ErrorCode::Unreachable, ["gone".to_owned()].as_slice())
+        );
     }
 }

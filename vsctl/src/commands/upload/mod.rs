@@ -128,21 +128,27 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         restored: Default::default(),
     };
     options.check()?;
-    let folders = FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
-    let FoundFiles { inputs, others, warnings } = collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
+    let folders =
+        FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
+    let FoundFiles { inputs, others, warnings } =
+        collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
     warnings.iter().for_each(|warning| app.print_message(&format!("! {warning}")));
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
     if options.title.is_some() && inputs.len() > 1 {
-        return Err(Failure::new(ErrorCode::Invalid, format!("one title for {} files", inputs.len()))
-            .hint("leave `--title` out, and change titles later: `vsctl video edit ID --title TITLE`")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("one title for {} files", inputs.len()),
+        )
+        .hint("leave `--title` out, and change titles later: `vsctl video edit ID --title TITLE`")
+        .into());
     }
     if app.dry_run {
         return print_upload_plan(inputs, &options, app);
     }
     let id_file = args.id_file.map(open_id_file).transpose()?;
     // invalid files are reported without a cluster
-    let cluster = if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { String::new() };
+    let cluster =
+        if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { String::new() };
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.print_message(
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the first video",
@@ -150,8 +156,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     }
     // a file has one resume record, which would answer for all its videos
     let mut names = HashSet::new();
-    let repeats =
-        options.on_duplicate == OnDuplicate::New && !inputs.iter().flatten().all(|input| names.insert(input.name()));
+    let repeats = options.on_duplicate == OnDuplicate::New
+        && !inputs.iter().flatten().all(|input| names.insert(input.name()));
     let transfer = TransferOptions {
         options,
         wait: args.transfer.wait,
@@ -187,7 +193,8 @@ pub(crate) async fn find_cluster(app: &App) -> Result<String, Failure> {
 /// Opens and empties the file before anything is sent, so that a failure is known early and old ids are gone.
 fn open_id_file(path: PathBuf) -> Result<Mutex<File>, Failure> {
     let opened = OpenOptions::new().write(true).create(true).truncate(true).open(&path);
-    opened
-        .map(Mutex::new)
-        .map_err(|error| Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display())).because(error))
+    opened.map(Mutex::new).map_err(|error| {
+        Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display()))
+            .because(error)
+    })
 }

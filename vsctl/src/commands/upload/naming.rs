@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 pub(crate) const FOLDER_TAG: &str = "folder";
 /// Words that end the title in the name of a release.
 const RELEASE_TAGS: &[&str] = &[
-    "480p", "576p", "720p", "1080p", "1080i", "2160p", "bluray", "blu-ray", "bdrip", "brrip", "remux", "dvdrip",
-    "webrip", "web-dl", "hdtv", "hdrip", "x264", "x265", "h264", "h265", "hevc", "xvid", "divx",
+    "480p", "576p", "720p", "1080p", "1080i", "2160p", "bluray", "blu-ray", "bdrip", "brrip",
+    "remux", "dvdrip", "webrip", "web-dl", "hdtv", "hdrip", "x264", "x265", "h264", "h265", "hevc",
+    "xvid", "divx",
 ];
 /// Names that say nothing, also with a number behind them.
 const GENERIC_NAMES: &[&str] = &["movie", "film", "video", "main", "feature", "title", "title_t"];
@@ -25,16 +26,22 @@ pub(crate) fn title_from_path(path: &Path) -> Option<String> {
     if path.is_dir() {
         // a DVD
         let own = path.file_name()?.to_str()?;
-        return if name == "video_ts" { folder } else { release_title(own).or_else(|| Some(own.to_owned())) };
+        return if name == "video_ts" {
+            folder
+        } else {
+            release_title(own).or_else(|| Some(own.to_owned()))
+        };
     }
     if name.starts_with("vts_") || name == "video_ts" || whole.contains("/bdmv/stream/") {
         // the other files of a disc must not all have one title
-        return folder.map(|disc| if name == "vts_01_1" { disc } else { format!("{disc} ({stem})") });
+        return folder
+            .map(|disc| if name == "vts_01_1" { disc } else { format!("{disc} ({stem})") });
     }
     if GENERIC_NAMES.contains(&name.trim_end_matches(|c: char| c.is_ascii_digit())) {
         // the year tells the folder of a film from `Downloads`
-        let film = folder
-            .filter(|folder| folder.split(' ').skip(1).any(|word| word.starts_with('(') && is_year(bare(word))))?;
+        let film = folder.filter(|folder| {
+            folder.split(' ').skip(1).any(|word| word.starts_with('(') && is_year(bare(word)))
+        })?;
         return Some(if GENERIC_NAMES.contains(&name.trim_end_matches('0')) {
             film
         } else {
@@ -49,26 +56,37 @@ fn release_title(name: &str) -> Option<String> {
     let words: Vec<_> = name.split(['.', '_', ' ']).filter(|word| !word.is_empty()).collect();
     let is_tag = |word: &&str| {
         let word = bare(word).to_lowercase();
-        RELEASE_TAGS
-            .iter()
-            .any(|tag| word.strip_prefix(tag).is_some_and(|group| group.is_empty() || group.starts_with('-')))
+        RELEASE_TAGS.iter().any(|tag| {
+            word.strip_prefix(tag).is_some_and(|group| group.is_empty() || group.starts_with('-'))
+        })
     };
-    let mut title: Vec<_> = words[..words.iter().position(is_tag)?].iter().map(|word| (*word).to_owned()).collect();
+    let mut title: Vec<_> =
+        words[..words.iter().position(is_tag)?].iter().map(|word| (*word).to_owned()).collect();
     title.pop_if(|word| word == "-");
     match title.iter().rposition(|word| is_year(bare(word))).filter(|at| *at > 0) {
         // a date, as cameras write it
-        Some(at) if title.get(at + 1).is_some_and(|month| month.len() == 2 && month.parse::<u8>().is_ok()) => {
+        Some(at)
+            if title
+                .get(at + 1)
+                .is_some_and(|month| month.len() == 2 && month.parse::<u8>().is_ok()) =>
+        {
             return None;
         }
         Some(at) => title[at] = format!("({})", bare(&title[at])),
         // `clip_720p` and `clip_1080p` differ only in their tag
-        None if title.is_empty() || words.iter().filter(|word| is_tag(word)).count() < 2 && !name.contains('.') => {
+        None if title.is_empty()
+            || words.iter().filter(|word| is_tag(word)).count() < 2 && !name.contains('.') =>
+        {
             return None;
         }
         None => {}
     }
     title.extend(
-        words[title.len()..].iter().flat_map(|word| word.split('-')).find(|word| is_part(word)).map(str::to_owned),
+        words[title.len()..]
+            .iter()
+            .flat_map(|word| word.split('-'))
+            .find(|word| is_part(word))
+            .map(str::to_owned),
     );
     Some(title.join(" "))
 }

@@ -81,8 +81,10 @@ pub(crate) async fn upload_file(
     let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
     let files = if let Input::File(_, files) = input { files.as_slice() } else { &[] };
     let sidecars = read_sidecars(files);
-    let sent = sidecars.iter().flatten().chain(&transfer.options.restored.sidecars).cloned().collect();
-    match Box::pin(upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome)).await {
+    let sent =
+        sidecars.iter().flatten().chain(&transfer.options.restored.sidecars).cloned().collect();
+    match Box::pin(upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome)).await
+    {
         Ok(session) => {
             outcome.failure = session_failure(&session);
             if session.size > 0 {
@@ -92,12 +94,16 @@ pub(crate) async fn upload_file(
             outcome.sha256 = stored.or(outcome.sha256);
             outcome.warnings.extend(truncation_note(session.duration_ms, session.missing_ms));
             outcome.warnings.extend_from_slice(&session.warnings);
-            for (file, sidecar) in
-                files.iter().zip(sidecars).filter(|_| !session.video.is_empty() || outcome.failure.is_none())
+            for (file, sidecar) in files
+                .iter()
+                .zip(sidecars)
+                .filter(|_| !session.video.is_empty() || outcome.failure.is_none())
             {
                 match sidecar.and_then(|sidecar| check_stored(&sidecar, &session)) {
                     Ok(()) => outcome.sidecars.push(file.path.clone()),
-                    Err(why) => outcome.warnings.push(format!("{} was not stored: {why}", file.path.display())),
+                    Err(why) => outcome
+                        .warnings
+                        .push(format!("{} was not stored: {why}", file.path.display())),
                 }
             }
             outcome.session = Some(session);
@@ -135,13 +141,15 @@ async fn upload_input(
             let file_name = file.file_name();
             (Source::File(file), file_name)
         }
-        Input::Stdin => {
-            (Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.piece_bytes())), STDIN_NAME.to_owned())
-        }
+        Input::Stdin => (
+            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.piece_bytes())),
+            STDIN_NAME.to_owned(),
+        ),
     };
     let mut known_hash = None;
     let mut options = transfer.options.clone();
-    let (cluster, endpoints) = (transfer.cluster.parse().ok(), app.connection.endpoints.value.clone());
+    let (cluster, endpoints) =
+        (transfer.cluster.parse().ok(), app.connection.endpoints.value.clone());
     let mut new_record = ResumeRecord {
         upload: new_upload(),
         path: PathBuf::new(),
@@ -165,8 +173,15 @@ async fn upload_input(
             known_hash = known_hash.or(record.as_ref().and_then(|record| record.sha256));
         }
     }
-    let upload = transfer.session.or(record.as_ref().map(|record| record.upload)).unwrap_or(new_record.upload);
-    let client = match record.as_ref().map(|record| record.node_addr.clone()).filter(|addr| !addr.is_empty()) {
+    let upload = transfer
+        .session
+        .or(record.as_ref().map(|record| record.upload))
+        .unwrap_or(new_record.upload);
+    let client = match record
+        .as_ref()
+        .map(|record| record.node_addr.clone())
+        .filter(|addr| !addr.is_empty())
+    {
         // first the node that had the bytes; other nodes know which one has them now
         Some(addr) => app.connect_to(&app.endpoints_from(&addr)).await?,
         None => app.node_client().await?,
@@ -196,9 +211,12 @@ async fn upload_input(
         has_begun: false,
     };
     let result = uploader.run(transfer.wait).await;
-    outcome.record = uploader.resume_file.filter(|_| result.is_ok()).and_then(|(file, _)| file.keep_finished());
+    outcome.record =
+        uploader.resume_file.filter(|_| result.is_ok()).and_then(|(file, _)| file.keep_finished());
     match &source {
-        Source::File(file) => outcome.sha256 = outcome.sha256.take().or(file.hash().map(|hash| hash.to_string())),
+        Source::File(file) => {
+            outcome.sha256 = outcome.sha256.take().or(file.hash().map(|hash| hash.to_string()))
+        }
         Source::Stream(stream) => {
             let (bytes, hash) = stream.size_and_hash();
             (outcome.bytes, outcome.sha256) = (bytes, Some(hash.to_string()));
@@ -227,7 +245,10 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
     };
     let path = human::shell_quote_path(path);
     if is_resumable {
-        format!("interrupted; run the same command to resume: {}", command_line_without("--no-resume"))
+        format!(
+            "interrupted; run the same command to resume: {}",
+            command_line_without("--no-resume")
+        )
     } else {
         format!("interrupted; resume with: vsctl session resume {upload} {path}")
     }
@@ -236,8 +257,13 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
 /// Tells how to resume after a transient failure.
 fn with_resume_hint(failure: Failure, input: &Input, transfer: &TransferOptions) -> Failure {
     match input {
-        Input::File(..) if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable => {
-            failure.hint(format!("run the same command to resume: `{}`", command_line_without("--no-resume")))
+        Input::File(..)
+            if failure.code.is_retryable() && failure.hint.is_none() && transfer.resumable =>
+        {
+            failure.hint(format!(
+                "run the same command to resume: `{}`",
+                command_line_without("--no-resume")
+            ))
         }
         _ => failure,
     }
@@ -253,7 +279,9 @@ impl UploadOutcome {
             Some(SessionState::Failed | SessionState::Aborted) => Some("failed"),
             // sent, but not processed yet
             Some(SessionState::Probing | SessionState::Storing | SessionState::Receiving) => None,
-            _ if self.failure.as_ref().is_some_and(|f| f.code == ErrorCode::MediaRejected) => Some("rejected"),
+            _ if self.failure.as_ref().is_some_and(|f| f.code == ErrorCode::MediaRejected) => {
+                Some("rejected")
+            }
             _ => Some("failed"),
         }
     }
@@ -284,7 +312,11 @@ impl UploadOutcome {
             words.push(human::length(session.duration_ms));
         }
         let (logical, physical) = (session.logical_bytes.max(self.bytes), session.physical_bytes);
-        let stored = if physical > 0 { format!(" ({} stored)", human::bytes(style, physical)) } else { String::new() };
+        let stored = if physical > 0 {
+            format!(" ({} stored)", human::bytes(style, physical))
+        } else {
+            String::new()
+        };
         words.push(human::bytes(style, logical) + &stored);
         if let Some(note) = self.duplicate_note() {
             words.push(note);
@@ -358,14 +390,16 @@ mod tests {
     #[test]
     fn success_line_matches_the_spec() {
         let shown = outcome(SessionState::Ready).summary(&test_style(OutputFormat::Table));
-        assert_eq!(shown, "✓ Big Buck Bunny  8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35  9m56s  1.3 GiB (4.0 GiB stored)");
+        assert_eq!(
+            shown,
+            "✓ Big Buck Bunny  8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35  9m56s  1.3 GiB (4.0 GiB stored)"
+        );
     }
 
     #[test]
     fn an_object_a_file() {
         let row = |state| UploadOutcomeRow::new(&outcome(state));
-        let keys =
-            "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings";
+        let keys = "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [
             (SessionState::Ready, Some("ready"), None),

@@ -10,7 +10,9 @@ use clap::{Args, ValueEnum};
 use vs_client::json::values::non_empty;
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::{DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
+    limit::{
+        DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX,
+    },
     unit::parse_rate,
 };
 use vs_wire::v1;
@@ -65,7 +67,8 @@ impl FromStr for Redundancy {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (name, number) = text.split_once(':').map_or((text, None), |(name, number)| (name, Some(number)));
+        let (name, number) =
+            text.split_once(':').map_or((text, None), |(name, number)| (name, Some(number)));
         let erasure = format!("{STRIPE_DATA}+{STRIPE_PARITY}");
         match (name, number) {
             ("auto", None) => Ok(Self::Auto),
@@ -145,24 +148,36 @@ impl VideoOptions {
             return invalid(format!("the title is longer than {TITLE_CHARS_MAX} characters"));
         }
         if longer(&self.description, DESCRIPTION_CHARS_MAX) {
-            return invalid(format!("the description is longer than {DESCRIPTION_CHARS_MAX} characters"));
+            return invalid(format!(
+                "the description is longer than {DESCRIPTION_CHARS_MAX} characters"
+            ));
         }
         if self.tags.len() > TAGS_MAX {
             return invalid(format!("more than {TAGS_MAX} tags"));
         }
-        let is_invalid =
-            |tag: &&v1::Tag| tag.key.is_empty() || longer(&tag.key, TAG_CHARS_MAX) || longer(&tag.value, TAG_CHARS_MAX);
+        let is_invalid = |tag: &&v1::Tag| {
+            tag.key.is_empty()
+                || longer(&tag.key, TAG_CHARS_MAX)
+                || longer(&tag.value, TAG_CHARS_MAX)
+        };
         if let Some(tag) = self.tags.iter().find(is_invalid) {
-            return invalid(format!("tag `{}`: key and value have 1 to {TAG_CHARS_MAX} characters", tag.key));
+            return invalid(format!(
+                "tag `{}`: key and value have 1 to {TAG_CHARS_MAX} characters",
+                tag.key
+            ));
         }
         Ok(())
     }
 
     /// With the title and the folder that the path of a file gives, unless they are set. `roots` are the uploaded folders.
     pub(crate) fn for_file(&self, path: &Path, roots: &[PathBuf]) -> Self {
-        let mut options = Self { title: self.title.clone().or_else(|| title_from_path(path)), ..self.clone() };
+        let mut options =
+            Self { title: self.title.clone().or_else(|| title_from_path(path)), ..self.clone() };
         if self.tags.iter().all(|tag| tag.key != FOLDER_TAG) {
-            options.tags.extend(folder_below(roots, path).map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value }));
+            options.tags.extend(
+                folder_below(roots, path)
+                    .map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value }),
+            );
         }
         // a long path must not cost the upload
         if options.check().is_ok() { options } else { self.clone() }
@@ -176,7 +191,13 @@ impl VideoOptions {
     }
 
     /// The request that starts a session, or finds an earlier one.
-    pub(crate) fn begin(&self, upload: String, file_name: &str, size: u64, sha256: Vec<u8>) -> v1::BeginRequest {
+    pub(crate) fn begin(
+        &self,
+        upload: String,
+        file_name: &str,
+        size: u64,
+        sha256: Vec<u8>,
+    ) -> v1::BeginRequest {
         v1::BeginRequest {
             upload,
             file_name: non_empty(&self.restored.file_name).unwrap_or_else(|| file_name.to_owned()),
@@ -234,7 +255,9 @@ mod tests {
     #[test]
     fn titles_come_from_names() {
         let mut options = plain();
-        for (name, title) in [("video.mp4", "video"), (".mp4", ".mp4"), ("a.b.mkv", "a.b"), ("video", "video")] {
+        for (name, title) in
+            [("video.mp4", "video"), (".mp4", ".mp4"), ("a.b.mkv", "a.b"), ("video", "video")]
+        {
             assert_eq!(options.title_of(name), title);
         }
         options.title = Some("x".repeat(501));

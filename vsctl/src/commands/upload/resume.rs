@@ -76,7 +76,13 @@ impl ResumeFile {
             fs::create_dir_all(&folder)?;
             let _ = fs::rename(folder.join(FINISHED).join(format!("{name}.json")), &path);
             delete_old(&folder);
-            OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(&path)
+            OpenOptions::new()
+                .read(true)
+                .write(true)
+                .create(true)
+                .truncate(false)
+                .mode(0o600)
+                .open(&path)
         };
         let file = open()
             .inspect_err(|error| warn!(%error, "cannot save resume records, so this upload cannot be resumed"))
@@ -125,12 +131,18 @@ pub(crate) fn records_of_other_clusters(
     endpoints: &[String],
 ) -> Vec<(PathBuf, ResumeRecord)> {
     let folder = state_dir.join("uploads");
-    let files = [folder.join(FINISHED), folder].into_iter().flat_map(fs::read_dir).flatten().flatten();
+    let files =
+        [folder.join(FINISHED), folder].into_iter().flat_map(fs::read_dir).flatten().flatten();
     files
         .filter_map(|file| {
-            Some((file.path(), serde_json::from_slice::<ResumeRecord>(&fs::read(file.path()).ok()?).ok()?))
+            Some((
+                file.path(),
+                serde_json::from_slice::<ResumeRecord>(&fs::read(file.path()).ok()?).ok()?,
+            ))
         })
-        .filter(|(_, record)| record.cluster.is_some_and(|cluster| cluster != now) && record.endpoints == endpoints)
+        .filter(|(_, record)| {
+            record.cluster.is_some_and(|cluster| cluster != now) && record.endpoints == endpoints
+        })
         .collect()
 }
 

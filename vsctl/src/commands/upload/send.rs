@@ -131,7 +131,11 @@ impl Uploader<'_> {
         if !self.abort().await {
             return false;
         }
-        self.task.note(&format!("{} does not answer: sending to {}", NodeId(session.node), self.client.addr()));
+        self.task.note(&format!(
+            "{} does not answer: sending to {}",
+            NodeId(session.node),
+            self.client.addr()
+        ));
         (self.upload, self.is_resumed) = (new_upload(), false);
         (self.sending_time, self.host_lost_at) = (Duration::ZERO, None);
         self.retry_budget.reset();
@@ -150,20 +154,28 @@ impl Uploader<'_> {
 
     /// For how long the cluster has not heard the node with the bytes: none if it is up, for ever if it was removed.
     async fn host_silence(&self, session: &v1::Session) -> Option<Duration> {
-        let nodes =
-            self.call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default())).await.ok()?;
+        let nodes = self
+            .call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default()))
+            .await
+            .ok()?;
         let host = nodes
             .items
             .into_iter()
             .find(|node| node.id == session.node && !NodeState::from_name(&node.state).is_up())?;
-        Some(if host.state == "out" { Duration::MAX } else { Duration::from_millis(host.heard_ms.unwrap_or(0)) })
+        Some(if host.state == "out" {
+            Duration::MAX
+        } else {
+            Duration::from_millis(host.heard_ms.unwrap_or(0))
+        })
     }
 
     async fn send_with_retries(&mut self) -> Result<v1::Session, Failure> {
         loop {
             match self.attempt().await {
                 Ok(session) => return Ok(session),
-                Err(failure) if !self.has_begun && failure.code != ErrorCode::Busy => return Err(failure),
+                Err(failure) if !self.has_begun && failure.code != ErrorCode::Busy => {
+                    return Err(failure);
+                }
                 Err(failure) => self.reconnect(failure, false).await?,
             }
         }
@@ -204,13 +216,18 @@ impl Uploader<'_> {
             // this node is not the one that has the bytes
             (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => {
                 self.leave_lost_host(&session).await;
-                let what = format!("{}; `--no-resume` starts over on another node", unreachable.what);
-                Err(if self.sending_time > RECORD_INTERVAL { Failure { what, ..unreachable } } else { unreachable })
+                let what =
+                    format!("{}; `--no-resume` starts over on another node", unreachable.what);
+                Err(if self.sending_time > RECORD_INTERVAL {
+                    Failure { what, ..unreachable }
+                } else {
+                    unreachable
+                })
             }
             // its address is that of another node now
             (Err(failure), None) if failure.code == ErrorCode::Conflict => {
-                let has_left =
-                    self.host_silence(&session).await == Some(Duration::MAX) && self.leave_lost_host(&session).await;
+                let has_left = self.host_silence(&session).await == Some(Duration::MAX)
+                    && self.leave_lost_host(&session).await;
                 Err(if has_left {
                     Failure::new(ErrorCode::Unreachable, "the node with the bytes was removed")
                 } else {
@@ -219,7 +236,8 @@ impl Uploader<'_> {
             }
             // a frozen node, or a proxy in front of a dead one, accepts connections
             (Err(failure), None)
-                if failure.code == ErrorCode::Unreachable && answering.addr() != self.client.addr() =>
+                if failure.code == ErrorCode::Unreachable
+                    && answering.addr() != self.client.addr() =>
             {
                 self.client = answering;
                 self.leave_lost_host(&session).await;
@@ -242,8 +260,11 @@ impl Uploader<'_> {
     /// Starts a session. If the server has no space, it hashes the file and tries again: the library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
         let session = self.begin_session().await;
-        let has_no_space = session.as_ref().is_err_and(|failure| failure.code == ErrorCode::NoSpace);
-        let (true, None, Source::File(file)) = (has_no_space, self.known_hash, &self.source) else { return session };
+        let has_no_space =
+            session.as_ref().is_err_and(|failure| failure.code == ErrorCode::NoSpace);
+        let (true, None, Source::File(file)) = (has_no_space, self.known_hash, &self.source) else {
+            return session;
+        };
         let size = file.version.size;
         self.task.start_stage("hashing", self.file_name, 0, size, "bytes");
         self.known_hash = file.hash_whole(|done| self.task.set(done, size)).await?;
@@ -261,7 +282,9 @@ impl Uploader<'_> {
         let begin = |client: Client, request| async move { client.upload().begin(request).await };
         let answer = self.app.mutate_via("Begin", &self.client, request, begin).await?;
         self.client = answer.client;
-        answer.value.session.ok_or_else(|| Failure::new(ErrorCode::Internal, "the server answered without a session"))
+        answer.value.session.ok_or_else(|| {
+            Failure::new(ErrorCode::Internal, "the server answered without a session")
+        })
     }
 
     /// Whether a session is of no more use. One that succeeded is as long as its video exists.
@@ -269,12 +292,16 @@ impl Uploader<'_> {
         match session.state() {
             SessionState::Rejected | SessionState::Aborted => Ok(true),
             SessionState::Ready | SessionState::Failed => {
-                let request = v1::GetVideoRequest { video: session.video.clone(), ..v1::GetVideoRequest::default() };
-                let get = |client: Client, request| async move { client.meta().get_video(request).await };
+                let request = v1::GetVideoRequest {
+                    video: session.video.clone(),
+                    ..v1::GetVideoRequest::default()
+                };
+                let get =
+                    |client: Client, request| async move { client.meta().get_video(request).await };
                 match self.app.query("GetVideo", request, get).await {
-                    Ok(detail) => {
-                        Ok(detail.video.is_none_or(|video| video.damaged || video.status() == v1::VideoStatus::Trashed))
-                    }
+                    Ok(detail) => Ok(detail.video.is_none_or(|video| {
+                        video.damaged || video.status() == v1::VideoStatus::Trashed
+                    })),
                     Err(failure) if failure.code == ErrorCode::NotFound => Ok(true),
                     Err(failure) => Err(failure),
                 }
@@ -315,7 +342,10 @@ impl Uploader<'_> {
                 Ok(())
             }
             Err(failure) => {
-                let what = format!("{} was receiving this upload and cannot be reached", NodeId(session.node));
+                let what = format!(
+                    "{} was receiving this upload and cannot be reached",
+                    NodeId(session.node)
+                );
                 Err(Failure { why: failure.why, ..Failure::new(ErrorCode::Unreachable, what) })
             }
         }
@@ -332,9 +362,12 @@ impl Uploader<'_> {
         match &self.source {
             Source::File(file) => {
                 if from > file.version.size {
-                    return Err(Failure::new(ErrorCode::Conflict, "the server has more bytes than the file")
-                        .because(format!("{from} of {}", file.version.size))
-                        .hint(format!("cancel that upload: `vsctl session cancel {}`", self.upload)));
+                    return Err(Failure::new(
+                        ErrorCode::Conflict,
+                        "the server has more bytes than the file",
+                    )
+                    .because(format!("{from} of {}", file.version.size))
+                    .hint(format!("cancel that upload: `vsctl session cancel {}`", self.upload)));
                 }
                 if self.known_hash.is_none() {
                     file.hash_up_to(from).await?;
@@ -349,11 +382,21 @@ impl Uploader<'_> {
     async fn append(&mut self, pieces: Pieces, from: u64) -> Result<(), Failure> {
         let (queue, requests) = mpsc::channel(QUEUE_LENGTH);
         let sent = Arc::new(AtomicU64::new(from));
-        let send = send_pieces(pieces, queue, self.upload.to_string(), self.limiter.clone(), Arc::clone(&sent));
+        let send = send_pieces(
+            pieces,
+            queue,
+            self.upload.to_string(),
+            self.limiter.clone(),
+            Arc::clone(&sent),
+        );
         let sender = AbortOnDrop(tokio::spawn(send));
         let durable = self.acknowledgements(requests, from, &sent).await;
         // a file that cannot be read ends the stream early, and its error says more than the server's
-        let result = if durable.is_ok() || sender.0.is_finished() { sender.result().await? } else { SendResult::Part };
+        let result = if durable.is_ok() || sender.0.is_finished() {
+            sender.result().await?
+        } else {
+            SendResult::Part
+        };
         let (durable, sent) = (durable?, sent.load(Ordering::Relaxed));
         if result == SendResult::Part || durable < sent {
             return Err(Failure::new(ErrorCode::Unreachable, "the connection ended early")
@@ -417,15 +460,24 @@ impl Uploader<'_> {
             }
         };
         let sha256 = hash.map(|hash| hash.0.to_vec()).unwrap_or_default();
-        let request =
-            v1::FinishRequest { upload: self.upload.to_string(), size, sha256, sidecars: self.sidecars.clone() };
+        let request = v1::FinishRequest {
+            upload: self.upload.to_string(),
+            size,
+            sha256,
+            sidecars: self.sidecars.clone(),
+        };
         self.call("Finish", self.client.upload().finish(request)).await
     }
 
     /// Watches the session until it has reached the state to wait for, or has ended. None if it was given up.
-    async fn watch(&mut self, mut session: v1::Session, wait: WaitUntil) -> Result<Option<v1::Session>, Failure> {
+    async fn watch(
+        &mut self,
+        mut session: v1::Session,
+        wait: WaitUntil,
+    ) -> Result<Option<v1::Session>, Failure> {
         let sent = "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`";
-        let while_sending = self.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
+        let while_sending =
+            self.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
         let watched = self.upload;
         while self.upload == watched {
             self.show(&session);
@@ -443,11 +495,16 @@ impl Uploader<'_> {
         Ok(None)
     }
 
-    async fn watch_once(&mut self, session: &mut v1::Session, wait: WaitUntil) -> Result<(), Failure> {
+    async fn watch_once(
+        &mut self,
+        session: &mut v1::Session,
+        wait: WaitUntil,
+    ) -> Result<(), Failure> {
         let request = v1::WatchRequest { upload: session.upload.clone() };
         let mut states = self.call("Watch", self.client.upload().watch(request)).await?;
         loop {
-            let Ok(message) = tokio::time::timeout(HOST_CHECK_INTERVAL, states.message()).await else {
+            let Ok(message) = tokio::time::timeout(HOST_CHECK_INTERVAL, states.message()).await
+            else {
                 if self.is_host_silent(session).await && self.leave_lost_host(session).await {
                     return Ok(());
                 }
@@ -493,7 +550,11 @@ impl Uploader<'_> {
         let request = v1::SessionRef { upload: self.upload.to_string(), dry_run: false };
         let abort = |client: Client, request| async move { client.upload().abort(request).await };
         let aborted = self.app.mutate_via("Abort", &self.client, request, abort).await;
-        aborted.inspect_err(|failure| debug!(what = failure.what, "cannot cancel the session; it will expire")).is_ok()
+        aborted
+            .inspect_err(|failure| {
+                debug!(what = failure.what, "cannot cancel the session; it will expire")
+            })
+            .is_ok()
     }
 
     fn call<T>(
@@ -502,14 +563,18 @@ impl Uploader<'_> {
         response: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     ) -> impl Future<Output = Result<T, Failure>> {
         let response = Box::pin(response);
-        let response = async { response.await.map_err(|status| transport_failure(&status).unwrap_or(status)) };
+        let response =
+            async { response.await.map_err(|status| transport_failure(&status).unwrap_or(status)) };
         self.app.call_node(name, response)
     }
 }
 
 fn is_reached(session: &v1::Session, wait: WaitUntil) -> bool {
     match session.state() {
-        SessionState::Ready | SessionState::Rejected | SessionState::Failed | SessionState::Aborted => true,
+        SessionState::Ready
+        | SessionState::Rejected
+        | SessionState::Failed
+        | SessionState::Aborted => true,
         SessionState::Processing => wait != WaitUntil::Ready,
         SessionState::Unspecified | SessionState::Receiving => false,
         SessionState::Probing | SessionState::Storing => wait == WaitUntil::None,
@@ -530,12 +595,13 @@ fn waiting_note(failure: &v1::Failure) -> String {
 pub(crate) fn session_failure(session: &v1::Session) -> Option<Failure> {
     let failure = session.failure.clone().map(failure_from_wire);
     match session.state() {
-        SessionState::Rejected | SessionState::Failed => {
-            Some(failure.unwrap_or_else(|| Failure::new(ErrorCode::MediaRejected, "the server refused the file")))
-        }
-        SessionState::Aborted => {
-            Some(failure.unwrap_or_else(|| Failure::new(ErrorCode::Conflict, "the upload was cancelled")))
-        }
+        SessionState::Rejected | SessionState::Failed => Some(failure.unwrap_or_else(|| {
+            Failure::new(ErrorCode::MediaRejected, "the server refused the file")
+        })),
+        SessionState::Aborted => Some(
+            failure
+                .unwrap_or_else(|| Failure::new(ErrorCode::Conflict, "the upload was cancelled")),
+        ),
         _ => None,
     }
 }
@@ -546,7 +612,8 @@ fn failure(status: &tonic::Status) -> Failure {
 
 /// The same as unavailable, where a status is about the connection and not about the call.
 fn transport_failure(status: &tonic::Status) -> Option<tonic::Status> {
-    let is_about_connection = status.code() == tonic::Code::Internal && std::error::Error::source(status).is_some();
+    let is_about_connection =
+        status.code() == tonic::Code::Internal && std::error::Error::source(status).is_some();
     is_about_connection.then(|| tonic::Status::unavailable(status.message()))
 }
 
@@ -557,9 +624,15 @@ mod tests {
     #[test]
     fn waiting_note_names_the_nodes() {
         let why = vec!["n4: down".to_owned(), "n5: full".to_owned()];
-        let mut failure =
-            v1::Failure { what: "a stripe is on 3 of 5 nodes (need 4)".to_owned(), why, ..v1::Failure::default() };
-        assert_eq!(waiting_note(&failure), "waiting: a stripe is on 3 of 5 nodes (need 4); n4: down, n5: full");
+        let mut failure = v1::Failure {
+            what: "a stripe is on 3 of 5 nodes (need 4)".to_owned(),
+            why,
+            ..v1::Failure::default()
+        };
+        assert_eq!(
+            waiting_note(&failure),
+            "waiting: a stripe is on 3 of 5 nodes (need 4); n4: down, n5: full"
+        );
         failure.why.clear();
         assert_eq!(waiting_note(&failure), "waiting: a stripe is on 3 of 5 nodes (need 4)");
     }

@@ -101,7 +101,8 @@ pub(crate) async fn run(command: SessionCommand, app: &App) -> anyhow::Result<Ex
 
 async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     SESSIONS.check(&app.style)?;
-    let sessions = fetch_sessions(args.all, app).await?.into_iter().map(|session| with_progress(session, app));
+    let sessions =
+        fetch_sessions(args.all, app).await?.into_iter().map(|session| with_progress(session, app));
     let rows: Vec<_> = join_all(sessions).await.iter().map(SessionRow::new).collect();
     output::list(&app.style, &SESSIONS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
@@ -118,7 +119,8 @@ async fn with_progress(session: v1::Session, app: &App) -> v1::Session {
     }
     let ask_host = async {
         let host = app.connect_to(std::slice::from_ref(&session.node_addr)).await.ok()?;
-        let states = host.upload().watch(v1::WatchRequest { upload: session.upload.clone() }).await.ok()?;
+        let states =
+            host.upload().watch(v1::WatchRequest { upload: session.upload.clone() }).await.ok()?;
         states.into_inner().message().await.ok()?
     };
     let of_host = tokio::time::timeout(HOST_TIMEOUT, ask_host).await.ok().flatten();
@@ -128,8 +130,10 @@ async fn with_progress(session: v1::Session, app: &App) -> v1::Session {
 async fn fetch_sessions(include_finished: bool, app: &App) -> Result<Vec<v1::Session>, Failure> {
     let (mut items, mut page_token) = (Vec::new(), String::new());
     loop {
-        let request = v1::ListSessionsRequest { limit: PAGE_ITEMS_MAX, page_token, all: include_finished };
-        let list = |client: Client, request| async move { client.upload().list_sessions(request).await };
+        let request =
+            v1::ListSessionsRequest { limit: PAGE_ITEMS_MAX, page_token, all: include_finished };
+        let list =
+            |client: Client, request| async move { client.upload().list_sessions(request).await };
         let page = app.query("ListSessions", request, list).await?;
         items.extend(page.items);
         page_token = page.next_page_token;
@@ -141,10 +145,9 @@ async fn fetch_sessions(include_finished: bool, app: &App) -> Result<Vec<v1::Ses
 
 async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     let session = find(&args.id, app).await?;
-    let id: UploadId = session
-        .upload
-        .parse()
-        .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent a session with an invalid id"))?;
+    let id: UploadId = session.upload.parse().map_err(|_| {
+        Failure::new(ErrorCode::Internal, "the server sent a session with an invalid id")
+    })?;
     UPLOAD_OUTCOMES.check(&app.style)?;
     let options = VideoOptions {
         title: non_empty(&session.title),
@@ -172,7 +175,9 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         roots: Vec::new(),
         session: Some(id),
     };
-    Batch { transfer, jobs: 1, continue_on_error: false, id_file: None, other_files: 0 }.run(inputs, app).await
+    Batch { transfer, jobs: 1, continue_on_error: false, id_file: None, other_files: 0 }
+        .run(inputs, app)
+        .await
 }
 
 /// The session in flight whose id starts with `prefix`.
@@ -190,8 +195,11 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
             .hint("list them: `vsctl session ls --all`")),
         1 => Ok(found.remove(0)),
         _ => {
-            let mut failure = Failure::new(ErrorCode::Ambiguous, format!("`{prefix}` matches several sessions"));
-            failure.why.extend(found.iter().map(|session| format!("{}  {}", session.upload, session.file_name)));
+            let mut failure =
+                Failure::new(ErrorCode::Ambiguous, format!("`{prefix}` matches several sessions"));
+            failure.why.extend(
+                found.iter().map(|session| format!("{}  {}", session.upload, session.file_name)),
+            );
             Err(failure.hint("type more of the id"))
         }
     }
@@ -203,7 +211,11 @@ async fn cancel(args: CancelArgs, app: &App) -> anyhow::Result<Exit> {
     let abort = |client: Client, request| async move { client.upload().abort(request).await };
     let session = app.mutate("Abort", request, abort).await?;
     if app.style.format == OutputFormat::Table {
-        let upload = format!("the upload of {}  {}", sanitize(&session.file_name), short_id(&session.upload));
+        let upload = format!(
+            "the upload of {}  {}",
+            sanitize(&session.file_name),
+            short_id(&session.upload)
+        );
         app.print_change(&format!("cancel {upload}"), &format!("cancelled {upload}"));
     } else {
         output::item(&app.style, &SESSIONS, &SessionRow::new(&session), |_, _| String::new())?;

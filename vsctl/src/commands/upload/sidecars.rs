@@ -25,7 +25,8 @@ const POSTER_EXTENSIONS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
 /// `poster.jpg` belongs to a film with its trailer or its parts, but not to a whole collection.
 const FOLDER_POSTER_VIDEOS_MAX: usize = 3;
 /// The bibliographic codes of ISO 639-2, and common languages without a code of two letters.
-const OTHER_CODES: &str = "alb arm baq bur chi cze dut fil fre geo ger gre ice mac mao may per rum slo tib wel yue";
+const OTHER_CODES: &str =
+    "alb arm baq bur chi cze dut fil fre geo ger gre ice mac mao may per rum slo tib wel yue";
 /// Words beside the language in the name of a subtitle file.
 const SUBTITLE_FLAGS: [&str; 6] = ["forced", "sdh", "cc", "default", "full", "foreign"];
 
@@ -42,35 +43,53 @@ pub(super) struct SidecarFinder(HashMap<PathBuf, BTreeMap<String, PathBuf>>);
 impl SidecarFinder {
     /// Subtitles by name, then the poster.
     pub(super) fn find(&mut self, video: &Path) -> Vec<SidecarFile> {
-        let folder = video.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let folder = video
+            .parent()
+            .filter(|folder| !folder.as_os_str().is_empty())
+            .unwrap_or(Path::new("."));
         let files = self.0.entry(folder.to_owned()).or_insert_with(|| {
             let entries = fs::read_dir(folder).into_iter().flatten().flatten();
             entries
-                .map(|entry| (fold(&entry.file_name().to_string_lossy()), video.with_file_name(entry.file_name())))
+                .map(|entry| {
+                    (
+                        fold(&entry.file_name().to_string_lossy()),
+                        video.with_file_name(entry.file_name()),
+                    )
+                })
                 .collect()
         });
         let stem = if video.ends_with("VIDEO_TS") { folder.file_name() } else { video.file_stem() };
         let stem = fold(&stem.unwrap_or_default().to_string_lossy());
         let prefix = format!("{stem}.");
-        let named_alike =
-            files.range(prefix.clone()..).map_while(|(name, path)| Some((name.strip_prefix(&prefix)?, path)));
-        let mut subtitles: Vec<_> =
-            named_alike.filter_map(|(ending, path)| Some((ending.len(), path, subtitle_language(ending)?))).collect();
+        let named_alike = files
+            .range(prefix.clone()..)
+            .map_while(|(name, path)| Some((name.strip_prefix(&prefix)?, path)));
+        let mut subtitles: Vec<_> = named_alike
+            .filter_map(|(ending, path)| Some((ending.len(), path, subtitle_language(ending)?)))
+            .collect();
         // `en` before `en.forced`, since players take the first of a language
         subtitles.sort();
         let names = [&format!("{stem}-poster"), &stem, "poster", "folder", "cover"];
-        let mut videos = files.values().filter(|path| is_media_extension(&lowercase_extension(path)));
-        let names = if videos.nth(FOLDER_POSTER_VIDEOS_MAX).is_some() { &names[..2] } else { &names };
-        let mut names = names.iter().flat_map(|name| POSTER_EXTENSIONS.map(|extension| format!("{name}.{extension}")));
+        let mut videos =
+            files.values().filter(|path| is_media_extension(&lowercase_extension(path)));
+        let names =
+            if videos.nth(FOLDER_POSTER_VIDEOS_MAX).is_some() { &names[..2] } else { &names };
+        let mut names = names
+            .iter()
+            .flat_map(|name| POSTER_EXTENSIONS.map(|extension| format!("{name}.{extension}")));
         let poster = names.find_map(|name| Some((0, files.get(&name)?, String::new())));
-        let found = subtitles.into_iter().chain(poster).filter(|(_, path, _)| path.is_file() && *path != video);
+        let found = subtitles
+            .into_iter()
+            .chain(poster)
+            .filter(|(_, path, _)| path.is_file() && *path != video);
         found.map(|(_, path, language)| SidecarFile { path: path.clone(), language }).collect()
     }
 }
 
 /// `eng` for `en.forced.srt`, and nothing for `srt`. `None` if the file is something else, or belongs to a longer name.
 fn subtitle_language(ending: &str) -> Option<String> {
-    let mut words: Vec<_> = ending.split('.').filter(|word| !SUBTITLE_FLAGS.contains(word)).collect();
+    let mut words: Vec<_> =
+        ending.split('.').filter(|word| !SUBTITLE_FLAGS.contains(word)).collect();
     words.pop().filter(|extension| SUBTITLE_EXTENSIONS.contains(extension))?;
     let word = match words[..] {
         [] => return Some(String::new()),
@@ -97,10 +116,12 @@ fn subtitle_language(ending: &str) -> Option<String> {
 pub(crate) fn read_sidecar(path: &Path, language: Option<&str>) -> Result<v1::Sidecar, String> {
     let name = fold(&path.file_name().unwrap_or_default().to_string_lossy());
     let language = match language {
-        Some(given) => {
-            subtitle_language(&format!("{}.vtt", fold(given))).ok_or_else(|| format!("`{given}` is no language"))?
-        }
-        None => name.match_indices('.').find_map(|(at, _)| subtitle_language(&name[at + 1..])).unwrap_or_default(),
+        Some(given) => subtitle_language(&format!("{}.vtt", fold(given)))
+            .ok_or_else(|| format!("`{given}` is no language"))?,
+        None => name
+            .match_indices('.')
+            .find_map(|(at, _)| subtitle_language(&name[at + 1..]))
+            .unwrap_or_default(),
     };
     read_sidecars(&[SidecarFile { path: path.to_owned(), language }]).remove(0)
 }
@@ -109,10 +130,12 @@ pub(crate) fn read_sidecar(path: &Path, language: Option<&str>) -> Result<v1::Si
 pub(super) fn read_sidecars(files: &[SidecarFile]) -> Vec<Result<v1::Sidecar, String>> {
     let mut bytes_left = SIDECAR_BYTES_MAX;
     let read = |(nth, file): (usize, &SidecarFile)| {
-        let too_much = || format!("a video takes {SIDECARS_MAX} such files and {} MiB", SIDECAR_BYTES_MAX >> 20);
+        let too_much = || {
+            format!("a video takes {SIDECARS_MAX} such files and {} MiB", SIDECAR_BYTES_MAX >> 20)
+        };
         let mut data = Vec::new();
-        let read =
-            File::open(&file.path).and_then(|file| file.take(SIDECAR_BYTES_MAX as u64 + 1).read_to_end(&mut data));
+        let read = File::open(&file.path)
+            .and_then(|file| file.take(SIDECAR_BYTES_MAX as u64 + 1).read_to_end(&mut data));
         if read.map_err(|error| error.to_string())? > SIDECAR_BYTES_MAX || nth >= SIDECARS_MAX {
             return Err(too_much());
         }
@@ -144,11 +167,22 @@ mod tests {
             ("Alien.en.forced.srt", "eng"),
             ("Alien-poster.png", ""),
         ];
-        let others =
-            ["Alien.3.en.srt", "Alien.Two.srt", "Alien.Covenant.srt", "Aliens.en.srt", "Alien.nfo", "poster.jpg"];
-        own.iter().map(|(name, _)| name).chain(&others).for_each(|name| fs::write(dir.path().join(name), "").unwrap());
-        let expected =
-            own.map(|(name, language)| SidecarFile { path: dir.path().join(name), language: language.to_owned() });
+        let others = [
+            "Alien.3.en.srt",
+            "Alien.Two.srt",
+            "Alien.Covenant.srt",
+            "Aliens.en.srt",
+            "Alien.nfo",
+            "poster.jpg",
+        ];
+        own.iter()
+            .map(|(name, _)| name)
+            .chain(&others)
+            .for_each(|name| fs::write(dir.path().join(name), "").unwrap());
+        let expected = own.map(|(name, language)| SidecarFile {
+            path: dir.path().join(name),
+            language: language.to_owned(),
+        });
         assert_eq!(SidecarFinder::default().find(&dir.path().join("Alien.mp4")), expected);
     }
 }

@@ -64,7 +64,8 @@ impl FileVersion {
         let mut version = Self { size: 0, modified_ns: 0 };
         for part in parts {
             let metadata = metadata(part)?;
-            let nanos = i128::from(metadata.mtime()) * 1_000_000_000 + i128::from(metadata.mtime_nsec());
+            let nanos =
+                i128::from(metadata.mtime()) * 1_000_000_000 + i128::from(metadata.mtime_nsec());
             version.size += metadata.len();
             version.modified_ns = version.modified_ns.max(u64::try_from(nanos).unwrap_or(0));
         }
@@ -109,30 +110,45 @@ impl FileSource {
     /// Checks that the path is a readable file with contents, or a DVD.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let shown = path.display();
-        let parts = dvd::title_sets(path).into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
+        let parts =
+            dvd::title_sets(path).into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
         if path.try_exists().is_ok_and(|exists| !exists) {
             return Err(Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")));
         }
         let metadata = metadata(&parts[0])?;
         if metadata.is_dir() {
-            return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is a directory"))
-                .hint(format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path))));
+            return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is a directory")).hint(
+                format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)),
+            ));
         }
         if !metadata.is_file() {
             return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is not a regular file"))
-                .hint(format!("read it as standard input: `vsctl upload - < {}`", shell_quote_path(path))));
+                .hint(format!(
+                    "read it as standard input: `vsctl upload - < {}`",
+                    shell_quote_path(path)
+                )));
         }
         if metadata.len() == 0 {
             return Err(Failure::new(ErrorCode::MediaRejected, format!("{shown} is empty")));
         }
         File::open(path).map_err(|error| unreadable(path, &error))?;
-        Ok(Self { path: path.to_owned(), version: FileVersion::of(&parts)?, parts, running_hash: Arc::default() })
+        Ok(Self {
+            path: path.to_owned(),
+            version: FileVersion::of(&parts)?,
+            parts,
+            running_hash: Arc::default(),
+        })
     }
 
     /// The name that it is stored with.
     pub(crate) fn file_name(&self) -> String {
         match self.parts[0] == self.path {
-            true => self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned(),
+            true => self
+                .path
+                .file_name()
+                .unwrap_or(self.path.as_os_str())
+                .to_string_lossy()
+                .into_owned(),
             false => format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD")),
         }
     }
@@ -140,8 +156,11 @@ impl FileSource {
     /// Watches a file that was written just now, and fails if it grows.
     pub(crate) async fn wait_until_quiet(&self) -> Result<(), Failure> {
         // the clock of a network share may be ahead
-        let age = (UNIX_EPOCH + Duration::from_nanos(self.version.modified_ns)).elapsed().unwrap_or_default();
-        let is_open = age < QUIET_TIME_WHILE_OPEN && self.parts.iter().any(|part| is_open_for_writing(part));
+        let age = (UNIX_EPOCH + Duration::from_nanos(self.version.modified_ns))
+            .elapsed()
+            .unwrap_or_default();
+        let is_open =
+            age < QUIET_TIME_WHILE_OPEN && self.parts.iter().any(|part| is_open_for_writing(part));
         let left = if is_open { QUIET_TIME_WHILE_OPEN } else { QUIET_TIME }.saturating_sub(age);
         for _ in 0..left.as_millis() / GROWTH_CHECK_INTERVAL.as_millis() {
             tokio::time::sleep(GROWTH_CHECK_INTERVAL).await;
@@ -160,7 +179,10 @@ impl FileSource {
     }
 
     /// Hashes the whole file. `on_progress` gets the number of bytes done.
-    pub(crate) async fn hash_whole(&self, on_progress: impl Fn(u64)) -> Result<Option<Hash>, Failure> {
+    pub(crate) async fn hash_whole(
+        &self,
+        on_progress: impl Fn(u64),
+    ) -> Result<Option<Hash>, Failure> {
         let mut done = 0;
         while done < self.version.size {
             done = self.version.size.min(done + HASH_FIRST_BYTES_MAX);
@@ -207,7 +229,13 @@ impl FileSource {
         pieces
     }
 
-    fn read(&self, from: u64, to: u64, piece_bytes: usize, mut take: impl FnMut(Piece) -> bool) -> Result<(), Failure> {
+    fn read(
+        &self,
+        from: u64,
+        to: u64,
+        piece_bytes: usize,
+        mut take: impl FnMut(Piece) -> bool,
+    ) -> Result<(), Failure> {
         let fail = |error: io::Error| unreadable(&self.path, &error);
         let mut file = self.reader_at(from).map_err(fail)?;
         let mut offset = from;
@@ -264,7 +292,10 @@ impl FileSource {
     fn refusal(&self, what: &str) -> Failure {
         Failure::new(ErrorCode::LocalFile, format!("{} {what}", self.path.display()))
             .because("the upload was cancelled")
-            .hint(format!("upload it once it is complete: `vsctl upload {}`", shell_quote_path(&self.path)))
+            .hint(format!(
+                "upload it once it is complete: `vsctl upload {}`",
+                shell_quote_path(&self.path)
+            ))
     }
 }
 
@@ -334,7 +365,10 @@ impl StreamSource {
                         offset += read as u64;
                         Ok(Piece { offset: offset - read as u64, data: buffer.into() })
                     }
-                    Err(error) => Err(Failure::new(ErrorCode::LocalFile, "cannot read standard input").because(error)),
+                    Err(error) => {
+                        Err(Failure::new(ErrorCode::LocalFile, "cannot read standard input")
+                            .because(error))
+                    }
                 };
                 let is_over = piece.is_err();
                 if queue.blocking_send(piece).is_err() || is_over {
@@ -379,12 +413,17 @@ impl StreamSource {
         pieces
     }
 
-    async fn hand_out(&self, from: u64, queue: &mpsc::Sender<Result<Piece, Failure>>) -> Result<(), Failure> {
+    async fn hand_out(
+        &self,
+        from: u64,
+        queue: &mpsc::Sender<Result<Piece, Failure>>,
+    ) -> Result<(), Failure> {
         let mut live = tokio::select! {
             live = self.live.lock() => live,
             () = queue.closed() => return Ok(()),
         };
-        let kept: Vec<_> = locked(&self.replay).iter().filter(|piece| piece.end() > from).cloned().collect();
+        let kept: Vec<_> =
+            locked(&self.replay).iter().filter(|piece| piece.end() > from).cloned().collect();
         let mut expected = from;
         for piece in kept {
             check_contiguous(&piece, expected)?;
@@ -396,7 +435,9 @@ impl StreamSource {
             }
         }
         loop {
-            while locked(&self.replay).iter().map(|piece| piece.data.len()).sum::<usize>() > REPLAY_BYTES_MAX {
+            while locked(&self.replay).iter().map(|piece| piece.data.len()).sum::<usize>()
+                > REPLAY_BYTES_MAX
+            {
                 tokio::select! {
                     () = self.replay_freed.notified() => {}
                     () = queue.closed() => return Ok(()),
@@ -482,14 +523,20 @@ mod tests {
     #[test]
     fn the_parts_of_a_dvd_are_read_from_any_offset() {
         let dir = tempfile::tempdir().unwrap();
-        for (name, bytes) in
-            [("VTS_01_1.VOB", "logo"), ("VTS_02_0.VOB", "menu"), ("vts_02_1.vob", "012"), ("VTS_02_2.VOB", "345")]
-        {
+        for (name, bytes) in [
+            ("VTS_01_1.VOB", "logo"),
+            ("VTS_02_0.VOB", "menu"),
+            ("vts_02_1.vob", "012"),
+            ("VTS_02_2.VOB", "345"),
+        ] {
             fs::write(dir.path().join(name), bytes).unwrap();
         }
         let source = FileSource::open(dir.path()).unwrap();
         for from in 0..=6 {
-            assert_eq!(io::read_to_string(source.reader_at(from as u64).unwrap()).unwrap(), "012345"[from..]);
+            assert_eq!(
+                io::read_to_string(source.reader_at(from as u64).unwrap()).unwrap(),
+                "012345"[from..]
+            );
         }
     }
 

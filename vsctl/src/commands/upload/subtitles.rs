@@ -19,9 +19,18 @@ pub(super) fn to_webvtt(bytes: &[u8]) -> Option<String> {
         cues = text.lines().filter_map(substation_cue).collect();
     }
     cues.sort_by_key(|cue| cue.start_ms);
-    let time =
-        |ms: u64| format!("{:02}:{:02}:{:02}.{:03}", ms / 3_600_000, ms / 60_000 % 60, ms / 1_000 % 60, ms % 1_000);
-    let block = |cue: &Cue| format!("\n{} --> {}\n{}", time(cue.start_ms), time(cue.end_ms), cue_text(&cue.text));
+    let time = |ms: u64| {
+        format!(
+            "{:02}:{:02}:{:02}.{:03}",
+            ms / 3_600_000,
+            ms / 60_000 % 60,
+            ms / 1_000 % 60,
+            ms % 1_000
+        )
+    };
+    let block = |cue: &Cue| {
+        format!("\n{} --> {}\n{}", time(cue.start_ms), time(cue.end_ms), cue_text(&cue.text))
+    };
     (!cues.is_empty()).then(|| format!("WEBVTT\n{}", cues.iter().map(block).collect::<String>()))
 }
 
@@ -44,9 +53,12 @@ fn subrip_cues(text: &str) -> Vec<Cue> {
     let mut cues: Vec<Cue> = Vec::new();
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty()).peekable();
     while let Some(line) = lines.next() {
-        let is_counter = line.parse::<u32>().is_ok() && lines.peek().is_some_and(|next| times(next).is_some());
+        let is_counter =
+            line.parse::<u32>().is_ok() && lines.peek().is_some_and(|next| times(next).is_some());
         match (times(line), cues.last_mut()) {
-            (Some((start_ms, end_ms)), _) => cues.push(Cue { start_ms, end_ms, text: String::new() }),
+            (Some((start_ms, end_ms)), _) => {
+                cues.push(Cue { start_ms, end_ms, text: String::new() })
+            }
             (None, Some(cue)) if !is_counter => cue.text.extend([line, "\n"]),
             _ => {}
         }
@@ -70,14 +82,17 @@ fn substation_cue(line: &str) -> Option<Cue> {
 fn time_ms(text: &str) -> Option<u64> {
     let (clock, fraction) = text.trim().split_once([',', '.']).unwrap_or((text.trim(), ""));
     let number = |digits: &str| digits.parse::<u16>().ok().map(u64::from);
-    let seconds = clock.splitn(3, ':').try_fold(0, |sum, digits| Some(sum * 60 + number(digits)?))?;
+    let seconds =
+        clock.splitn(3, ':').try_fold(0, |sum, digits| Some(sum * 60 + number(digits)?))?;
     Some(seconds * 1_000 + number(&format!("{fraction:0<3.3}"))?).filter(|_| clock.contains(':'))
 }
 
 /// Keeps italics, bold and underlining, drops fonts and positions, and escapes the rest.
 fn cue_text(text: &str) -> String {
     let mut text = text.to_owned();
-    for (open, close) in [("{\\", '}'), ("<font", '>'), ("</font", '>'), ("<FONT", '>'), ("</FONT", '>')] {
+    for (open, close) in
+        [("{\\", '}'), ("<font", '>'), ("</font", '>'), ("<FONT", '>'), ("</FONT", '>')]
+    {
         let mut pieces = text.split(open);
         text = pieces
             .next()
@@ -85,11 +100,16 @@ fn cue_text(text: &str) -> String {
             .chain(pieces.map(|piece| piece.split_once(close).map_or(piece, |(_, rest)| rest)))
             .collect();
     }
-    text = text.replace("&amp;", "&").replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    text =
+        text.replace("&amp;", "&").replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     for tag in "i b u /i /b /u I B U /I /B /U".split(' ') {
         text = text.replace(&format!("&lt;{tag}&gt;"), &format!("<{}>", tag.to_lowercase()));
     }
-    text.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
+    text.lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .flat_map(|line| [line, "\n"])
+        .collect()
 }
 
 #[cfg(test)]
@@ -108,11 +128,14 @@ mod tests {
             let mut saved = vec![WINDOWS_1252.encode(text).0.into_owned()];
             for text in [text.to_owned(), format!("\u{feff}{text}")] {
                 saved.extend(
-                    [u16::to_le_bytes, u16::to_be_bytes].map(|bytes| text.encode_utf16().flat_map(bytes).collect()),
+                    [u16::to_le_bytes, u16::to_be_bytes]
+                        .map(|bytes| text.encode_utf16().flat_map(bytes).collect()),
                 );
                 saved.push(text.into());
             }
-            saved.iter().for_each(|bytes| assert_eq!(to_webvtt(bytes).as_deref(), Some(webvtt), "{bytes:?}"));
+            saved.iter().for_each(|bytes| {
+                assert_eq!(to_webvtt(bytes).as_deref(), Some(webvtt), "{bytes:?}")
+            });
         }
         assert_eq!(to_webvtt(b"1 --> 2\nDialogue: none"), None);
     }

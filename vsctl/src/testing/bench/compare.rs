@@ -64,7 +64,10 @@ pub(super) fn run(args: &CompareArgs, app: &App) -> anyhow::Result<Exit> {
     let (earlier, later, none) = (read(&args.a)?, read(&args.b)?, ResultRow::default());
     let change = |b: &ResultRow| {
         let a = earlier.iter().find(|a| a.name == b.name).unwrap_or(&none);
-        let percent = a.value.zip(b.value).map(|(a, b)| if a == b { 0.0 } else { ((b / a - 1.0) * 100.0).round() });
+        let percent = a
+            .value
+            .zip(b.value)
+            .map(|(a, b)| if a == b { 0.0 } else { ((b / a - 1.0) * 100.0).round() });
         let verdict = match percent.zip(Target::named(&b.name)) {
             _ if a.outcome == Outcome::Met && b.outcome != Outcome::Met => "missed",
             None => "unknown",
@@ -93,8 +96,9 @@ fn read(path: &Path) -> Result<Vec<ResultRow>, Failure> {
     struct Report {
         items: Vec<ResultRow>,
     }
-    let report =
-        fs::read(path).and_then(|bytes| Ok(serde_json::from_str::<Report>(&encoding_rs::UTF_8.decode(&bytes).0)?));
+    let report = fs::read(path).and_then(|bytes| {
+        Ok(serde_json::from_str::<Report>(&encoding_rs::UTF_8.decode(&bytes).0)?)
+    });
     report.map(|report| report.items).map_err(|error| {
         Failure::new(ErrorCode::LocalFile, format!("cannot read the report {}", path.display()))
             .because(error)

@@ -9,7 +9,10 @@ use std::{
 
 use futures::future::{join_all, try_join_all};
 use uuid::Uuid;
-use vs_client::{cli::print_failure, connect::chunk::ChunkClient, json::filter::Filter, read::video::VideoManifest};
+use vs_client::{
+    cli::print_failure, connect::chunk::ChunkClient, json::filter::Filter,
+    read::video::VideoManifest,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -59,11 +62,16 @@ pub(super) async fn measure_all(
     seconds: u32,
 ) -> Result<BTreeMap<&'static str, Figure>, Failure> {
     let nodes: Vec<_> = nodes.iter().filter(|node| node.state != "out").collect();
-    let (endpoints, tag) = (nodes.iter().map(|node| node.addr.clone()).collect(), format!("bench={}", Uuid::new_v4()));
+    let (endpoints, tag) =
+        (nodes.iter().map(|node| node.addr.clone()).collect(), format!("bench={}", Uuid::new_v4()));
     let mut videos = TestVideos::from_file_or_ffmpeg(None)?;
-    app.set_interrupt_message(Some(format!("interrupted; its videos are left: vsctl ls --filter tag={tag}")));
+    app.set_interrupt_message(Some(format!(
+        "interrupted; its videos are left: vsctl ls --filter tag={tag}"
+    )));
     let bench = Bench { app, nodes, endpoints, tag, figures: RefCell::default() };
-    if let Some(video) = bench.step("a test video", bench.upload(app, videos.repeated(seconds)?)).await {
+    if let Some(video) =
+        bench.step("a test video", bench.upload(app, videos.repeated(seconds)?)).await
+    {
         bench.step("uploads", bench.uploads(&mut videos)).await;
         bench.step("calls", Box::pin(bench.calls(&video))).await;
         bench.step("chunks", bench.chunks(&video)).await;
@@ -80,7 +88,11 @@ pub(super) async fn measure_all(
 }
 
 impl Bench<'_> {
-    async fn step<T>(&self, name: &str, work: impl Future<Output = Result<T, Failure>>) -> Option<T> {
+    async fn step<T>(
+        &self,
+        name: &str,
+        work: impl Future<Output = Result<T, Failure>>,
+    ) -> Option<T> {
         self.app.print_message(&format!("  {name}"));
         self.successes([work.await]).pop()
     }
@@ -108,8 +120,9 @@ impl Bench<'_> {
     }
 
     async fn uploads(&self, videos: &mut TestVideos) -> Result<(), Failure> {
-        let files =
-            (0..usize::from(UPLOADS) * UPLOADS_PER_CLIENT).map(|_| videos.next()).collect::<Result<Vec<_>, _>>()?;
+        let files = (0..usize::from(UPLOADS) * UPLOADS_PER_CLIENT)
+            .map(|_| videos.next())
+            .collect::<Result<Vec<_>, _>>()?;
         let client = async |files: &[PathBuf]| {
             let client = self.app.for_background(&self.endpoints);
             for file in files {
@@ -119,9 +132,13 @@ impl Bench<'_> {
             Ok(())
         };
         let began = Instant::now();
-        let done = self.successes(join_all(files.chunks(UPLOADS_PER_CLIENT).map(client)).await).len();
+        let done =
+            self.successes(join_all(files.chunks(UPLOADS_PER_CLIENT).map(client)).await).len();
         self.record("uploads", done as f64);
-        self.record("upload_rate", (done * UPLOADS_PER_CLIENT * 3_600) as f64 / began.elapsed().as_secs_f64());
+        self.record(
+            "upload_rate",
+            (done * UPLOADS_PER_CLIENT * 3_600) as f64 / began.elapsed().as_secs_f64(),
+        );
         Ok(())
     }
 
@@ -148,26 +165,41 @@ impl Bench<'_> {
         self.record("api", api_ms.into_iter().fold(0.0, f64::max));
         let http = &ChunkClient::new();
         let pings = self.endpoints.iter().map(|addr| {
-            percentile_ms(95, async move |_| http.ping(addr, CALL_TIMEOUT).await.map_err(|why| no_answer(addr, why)))
+            percentile_ms(95, async move |_| {
+                http.ping(addr, CALL_TIMEOUT).await.map_err(|why| no_answer(addr, why))
+            })
         });
         self.record("node_response", try_join_all(pings).await?.into_iter().fold(0.0, f64::max));
         Ok(())
     }
 
     async fn chunks(&self, video: &str) -> Result<(), Failure> {
-        let manifest = VideoManifest::load_from(self.app.cluster(), video, false, CALL_TIMEOUT).await?;
+        let manifest =
+            VideoManifest::load_from(self.app.cluster(), video, false, CALL_TIMEOUT).await?;
         let lost = || Failure::new(ErrorCode::NotFound, "no node that is up has the test video");
         let part = manifest.part(manifest.track(ORIGINAL_TRACK).ok_or_else(lost)?, 0).await?;
         let held_by = |node: &v1::NodeInfo| {
             let chunks = part.segments.iter().flat_map(|segment| &segment.chunks);
             let is_held = |chunk: &&_| {
-                manifest.holders(&part, chunk).iter().take(manifest.scheme.width()).any(|id| id.0 == node.id)
+                manifest
+                    .holders(&part, chunk)
+                    .iter()
+                    .take(manifest.scheme.width())
+                    .any(|id| id.0 == node.id)
             };
-            Some((node.addr.clone(), chunks.filter(is_held).map(|chunk| chunk.hash).collect::<Vec<_>>()))
-                .filter(|(_, held)| !held.is_empty())
+            Some((
+                node.addr.clone(),
+                chunks.filter(is_held).map(|chunk| chunk.hash).collect::<Vec<_>>(),
+            ))
+            .filter(|(_, held)| !held.is_empty())
         };
-        let (addr, held) =
-            self.nodes.iter().copied().filter(|node| node.state == "up").find_map(held_by).ok_or_else(lost)?;
+        let (addr, held) = self
+            .nodes
+            .iter()
+            .copied()
+            .filter(|node| node.state == "up")
+            .find_map(held_by)
+            .ok_or_else(lost)?;
         let (http, asset) = (ChunkClient::new(), manifest.asset);
         // a task each, so that hashing uses more than one core
         let get = async |nth: usize| {
@@ -178,9 +210,13 @@ impl Bench<'_> {
             .await;
             got.map_err(|why| no_answer(&addr, why))?.map_err(|why| no_answer(&addr, why))
         };
-        let mbit_s = |bytes: usize, since: Instant| bytes as f64 * 8e-6 / since.elapsed().as_secs_f64();
+        let mbit_s =
+            |bytes: usize, since: Instant| bytes as f64 * 8e-6 / since.elapsed().as_secs_f64();
         let (mut bytes, began) = (0, Instant::now());
-        self.record("chunk_get", percentile_ms(50, async |nth| get(nth).await.map(|more| bytes += more)).await?);
+        self.record(
+            "chunk_get",
+            percentile_ms(50, async |nth| get(nth).await.map(|more| bytes += more)).await?,
+        );
         self.record("throughput", mbit_s(bytes, began));
 
         let client = async |first: usize| {
@@ -217,14 +253,21 @@ impl Bench<'_> {
                 .map(|row| number(row, "chunks") as f64)
                 .sum()
         };
-        match &self.nodes.iter().filter(|node| node.state == "up").map(sent_by).collect::<Vec<f64>>()[..] {
+        match &self
+            .nodes
+            .iter()
+            .filter(|node| node.state == "up")
+            .map(sent_by)
+            .collect::<Vec<f64>>()[..]
+        {
             [_] => self.skip("load_spread", "one node is up"),
             sent if sent.len() > SLOT_NODES_MAX => {
                 self.skip("load_spread", "one video is too little for so many nodes")
             }
             sent => {
                 let mean = sent.iter().sum::<f64>() / sent.len() as f64;
-                let variance = sent.iter().map(|chunks| (chunks - mean).powi(2)).sum::<f64>() / sent.len() as f64;
+                let variance = sent.iter().map(|chunks| (chunks - mean).powi(2)).sum::<f64>()
+                    / sent.len() as f64;
                 self.record("load_spread", variance.sqrt() / mean * 100.0);
             }
         }
@@ -255,7 +298,9 @@ impl Bench<'_> {
 }
 
 fn no_answer(addr: &str, why: impl std::fmt::Display) -> Failure {
-    Failure::new(ErrorCode::Unreachable, format!("a request to {addr} has failed")).because(why).hint("vsctl status")
+    Failure::new(ErrorCode::Unreachable, format!("a request to {addr} has failed"))
+        .because(why)
+        .hint("vsctl status")
 }
 
 /// Makes [`SAMPLES`] calls, one after the other.

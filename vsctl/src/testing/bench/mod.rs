@@ -66,7 +66,11 @@ struct TargetRow {
 static LISTED: Schema = Schema {
     id: "name",
     keys: keys::<TargetRow>,
-    columns: &[Column::text("name", "NAME"), Column::text("target", "TARGET"), Column::text("method", "MEASURED AS")],
+    columns: &[
+        Column::text("name", "NAME"),
+        Column::text("target", "TARGET"),
+        Column::text("method", "MEASURED AS"),
+    ],
 };
 
 static RESULTS: Schema = Schema {
@@ -112,7 +116,10 @@ async fn run_all(args: &RunArgs, app: &App) -> anyhow::Result<Exit> {
     // a step that failed has said why
     let rows = TARGETS.each_ref().map(|target| match figures.remove(target.name) {
         Some(figure) => target.judge(figure),
-        None => ResultRow { outcome: Outcome::Missed, ..target.judge(Err("its measurement failed".to_owned())) },
+        None => ResultRow {
+            outcome: Outcome::Missed,
+            ..target.judge(Err("its measurement failed".to_owned()))
+        },
     });
     output::list(&app.style, &RESULTS, &rows, None)?;
     let report = serde_json::json!({
@@ -126,8 +133,11 @@ async fn run_all(args: &RunArgs, app: &App) -> anyhow::Result<Exit> {
     for (path, text) in [(&args.report, format!("{report:#}\n")), (&args.junit, junit(&rows))] {
         let Some(path) = path else { continue };
         fs::write(path, text).map_err(|error| {
-            Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display())).because(error)
+            Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display()))
+                .because(error)
         })?;
     }
-    compare::exit_for_misses(rows.iter().filter(|row| row.outcome == Outcome::Missed).map(|row| row.name.as_str()))
+    compare::exit_for_misses(
+        rows.iter().filter(|row| row.outcome == Outcome::Missed).map(|row| row.name.as_str()),
+    )
 }

@@ -26,25 +26,75 @@ pub(super) struct Target {
     pub(super) method: &'static str,
 }
 
-const fn target(name: &'static str, limit: (Limit, f64), unit: &'static str, method: &'static str) -> Target {
+const fn target(
+    name: &'static str,
+    limit: (Limit, f64),
+    unit: &'static str,
+    method: &'static str,
+) -> Target {
     Target { name, limit, unit, method }
 }
 
 pub(super) static TARGETS: [Target; 14] = [
-    target("startup", (Below, 2_000.0), "ms", "the slowest player, from its start to its first chunk"),
+    target(
+        "startup",
+        (Below, 2_000.0),
+        "ms",
+        "the slowest player, from its start to its first chunk",
+    ),
     target("rebuffers", (AtMost, 1.0), "", "the player with the most"),
     target("buffer", (Above, 20.0), "s", "the lowest average of any player"),
-    target("chunk_get", (Below, 10.0), "ms", "median of verified chunks of up to 2 MiB, one at a time"),
-    target("requests", (AtLeast, REQUESTS as f64), "", "clients that fetch from one node at once, without an error"),
+    target(
+        "chunk_get",
+        (Below, 10.0),
+        "ms",
+        "median of verified chunks of up to 2 MiB, one at a time",
+    ),
+    target(
+        "requests",
+        (AtLeast, REQUESTS as f64),
+        "",
+        "clients that fetch from one node at once, without an error",
+    ),
     target("node_response", (Below, 50.0), "ms", "95th percentile of pings, of the slowest node"),
-    target("uploads", (AtLeast, UPLOADS as f64), "", "clients that upload at once, without an error"),
-    target("playbacks", (AtLeast, PLAYERS as f64), "", "players at once that reach the end, in real time"),
+    target(
+        "uploads",
+        (AtLeast, UPLOADS as f64),
+        "",
+        "clients that upload at once, without an error",
+    ),
+    target(
+        "playbacks",
+        (AtLeast, PLAYERS as f64),
+        "",
+        "players at once that reach the end, in real time",
+    ),
     target("throughput", (Above, 40.0), "Mbit/s", "verified chunks from one node, one at a time"),
-    target("load_spread", (Below, 15.0), "%", "deviation of the chunks that nodes send to the players"),
-    target("failover", (Below, 5_000.0), "ms", "from killing the leader until writes and reads resume"),
-    target("api", (Below, 100.0), "ms", "95th percentile of the slowest of list, search, edit, status"),
+    target(
+        "load_spread",
+        (Below, 15.0),
+        "%",
+        "deviation of the chunks that nodes send to the players",
+    ),
+    target(
+        "failover",
+        (Below, 5_000.0),
+        "ms",
+        "from killing the leader until writes and reads resume",
+    ),
+    target(
+        "api",
+        (Below, 100.0),
+        "ms",
+        "95th percentile of the slowest of list, search, edit, status",
+    ),
     target("upload_rate", (AtLeast, 1_000.0), "/h", "videos of 1 MB, until they are ready"),
-    target("node_viewers", (AtLeast, 100.0), "", "what one node sends to 100 clients, divided by 5 Mbit/s"),
+    target(
+        "node_viewers",
+        (AtLeast, 100.0),
+        "",
+        "what one node sends to 100 clients, divided by 5 Mbit/s",
+    ),
 ];
 
 /// A figure, or why this cluster has none.
@@ -97,33 +147,45 @@ impl Target {
             (AtLeast, limit) => value >= limit,
             (Above, limit) => value > limit,
         };
-        let outcome =
-            value.map_or(Outcome::Skipped, |value| if is_met(value) { Outcome::Met } else { Outcome::Missed });
-        ResultRow { name: self.name.to_owned(), value, target: self.limit_text(), outcome, note: figure.err() }
+        let outcome = value.map_or(Outcome::Skipped, |value| {
+            if is_met(value) { Outcome::Met } else { Outcome::Missed }
+        });
+        ResultRow {
+            name: self.name.to_owned(),
+            value,
+            target: self.limit_text(),
+            outcome,
+            note: figure.err(),
+        }
     }
 }
 
 /// The results as a test suite in JUnit's XML.
 pub(super) fn junit(rows: &[ResultRow]) -> String {
-    let escaped =
-        |text: &str| vs_core::text::sanitize(text).replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
-    let [failures, skipped] =
-        [Outcome::Missed, Outcome::Skipped].map(|outcome| rows.iter().filter(|row| row.outcome == outcome).count());
+    let escaped = |text: &str| {
+        vs_core::text::sanitize(text)
+            .replace('&', "&amp;")
+            .replace('<', "&lt;")
+            .replace('"', "&quot;")
+    };
+    let [failures, skipped] = [Outcome::Missed, Outcome::Skipped]
+        .map(|outcome| rows.iter().filter(|row| row.outcome == outcome).count());
     let mut xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned();
     xml += &format!(
         "<testsuite name=\"vsctl bench\" tests=\"{}\" failures=\"{failures}\" skipped=\"{skipped}\">\n",
         rows.len()
     );
     for row in rows {
-        let text = escaped(
-            &row.value.map_or(row.note.clone().unwrap_or_default(), |value| format!("{value}, target {}", row.target)),
-        );
+        let text = escaped(&row.value.map_or(row.note.clone().unwrap_or_default(), |value| {
+            format!("{value}, target {}", row.target)
+        }));
         let body = match row.outcome {
             Outcome::Met => format!("<system-out>{text}</system-out>"),
             Outcome::Missed => format!("<failure message=\"{text}\"/>"),
             Outcome::Skipped => format!("<skipped message=\"{text}\"/>"),
         };
-        xml += &format!("  <testcase classname=\"bench\" name=\"{}\">{body}</testcase>\n", row.name);
+        xml +=
+            &format!("  <testcase classname=\"bench\" name=\"{}\">{body}</testcase>\n", row.name);
     }
     xml + "</testsuite>\n"
 }

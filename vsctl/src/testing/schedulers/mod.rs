@@ -56,7 +56,11 @@ impl CompareArgs {
     /// Each profile with the number of nodes that have it. One node stays up.
     fn profiles(&self) -> [(Profile, usize); 7] {
         PROFILES.map(|profile| {
-            (profile, if profile.bandwidth_mbps > 0.0 { self.affected } else { self.affected.min(2) }.into())
+            (
+                profile,
+                if profile.bandwidth_mbps > 0.0 { self.affected } else { self.affected.min(2) }
+                    .into(),
+            )
         })
     }
 }
@@ -89,7 +93,8 @@ pub(crate) async fn run(args: CompareArgs, app: &App) -> anyhow::Result<Exit> {
         ))),
         simulate("step", Scenario::Step, seeds),
     )?;
-    let report = Report::new(args.affected, &profiles, &traces, &step, groups.values().flatten(), real);
+    let report =
+        Report::new(args.affected, &profiles, &traces, &step, groups.values().flatten(), real);
     output::item(&app.style, &REPORTS, &report, |_, style| report.render(style)).map(|()| Exit::Ok)
 }
 
@@ -98,19 +103,34 @@ async fn real_runs(args: &CompareArgs, seconds: u32, app: &App) -> Result<Vec<Re
     let cluster = Cluster::find(app, true).await?;
     cluster.check_size()?;
     let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
-    app.set_interrupt_message(Some("interrupted; its video is left: vsctl ls --filter tag=lab=schedulers".to_owned()));
-    let video = Box::pin(upload_ready_video(clips.repeated(seconds)?, "vsctl lab", "lab=schedulers", app)).await?;
+    app.set_interrupt_message(Some(
+        "interrupted; its video is left: vsctl ls --filter tag=lab=schedulers".to_owned(),
+    ));
+    let video =
+        Box::pin(upload_ready_video(clips.repeated(seconds)?, "vsctl lab", "lab=schedulers", app))
+            .await?;
     app.print_message(&format!("playing {seconds} s through each profile"));
     let one = async |profile: &'static str, affected: usize, scheduler: Scheduler| {
-        let args = [&video, "--scheduler", scheduler.as_str(), "--netem", &format!("{profile}:{affected}")];
+        let args = [
+            &video,
+            "--scheduler",
+            scheduler.as_str(),
+            "--netem",
+            &format!("{profile}:{affected}"),
+        ];
         let began = std::time::Instant::now();
-        let report =
-            play(&args, &cluster.endpoints(), Duration::from_secs(seconds.into()) * REAL_SLOWDOWN_MAX, app).await?;
+        let report = play(
+            &args,
+            &cluster.endpoints(),
+            Duration::from_secs(seconds.into()) * REAL_SLOWDOWN_MAX,
+            app,
+        )
+        .await?;
         Ok(RealRow::new(profile, &report, began.elapsed()))
     };
-    let pairs = args
-        .profiles()
-        .map(|(profile, affected)| [Scheduler::Smart, Scheduler::RoundRobin].map(|by| one(profile.name, affected, by)));
+    let pairs = args.profiles().map(|(profile, affected)| {
+        [Scheduler::Smart, Scheduler::RoundRobin].map(|by| one(profile.name, affected, by))
+    });
     let rows = try_join_all(pairs.into_iter().flatten()).await;
     purge_test_video(video.clone(), app).await?;
     app.set_interrupt_message(None);

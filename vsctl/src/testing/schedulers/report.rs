@@ -38,12 +38,17 @@ impl Runs {
     pub(super) fn simulate(name: String, scenario: &Scenario, seeds: usize) -> Self {
         Self {
             name,
-            seeds: (0..seeds).map(|seed| Scheduler::ALL.map(|scheduler| play(scenario, scheduler, seed))).collect(),
+            seeds: (0..seeds)
+                .map(|seed| Scheduler::ALL.map(|scheduler| play(scenario, scheduler, seed)))
+                .collect(),
         }
     }
 
     fn mean(&self, scheduler: Scheduler, of: fn(&Outcome) -> f64) -> f64 {
-        rounded(self.seeds.iter().map(|all| of(&all[scheduler as usize])).sum::<f64>() / self.seeds.len() as f64)
+        rounded(
+            self.seeds.iter().map(|all| of(&all[scheduler as usize])).sum::<f64>()
+                / self.seeds.len() as f64,
+        )
     }
 
     fn mean_ms(&self, scheduler: Scheduler, seconds: fn(&Outcome) -> f64) -> u64 {
@@ -66,9 +71,13 @@ struct Gains {
 impl Gains {
     fn of(seeds: &[[Outcome; 4]]) -> Self {
         let change = |sign: f64, of: fn(&Outcome) -> f64| {
-            let pairs: Vec<_> =
-                seeds.iter().map(|[smart, _, naive, _]| (sign * (of(smart) - of(naive)), of(naive))).collect();
-            ratio(&pairs).map(|estimate| (rounded(estimate.value), estimate.interval.map(rounded))).unzip()
+            let pairs: Vec<_> = seeds
+                .iter()
+                .map(|[smart, _, naive, _]| (sign * (of(smart) - of(naive)), of(naive)))
+                .collect();
+            ratio(&pairs)
+                .map(|estimate| (rounded(estimate.value), estimate.interval.map(rounded)))
+                .unzip()
         };
         let (startup_gain, startup_gain_interval) = change(-1.0, |run| run.startup_s);
         let (stall_gain, stall_gain_interval) = change(-1.0, |run| run.stall_s);
@@ -156,11 +165,9 @@ static GAINS: Schema = Schema {
     id: "name",
     keys: keys::<NetworkRow>,
     columns: &[
-        Column::custom(
-            "name",
-            "NETWORK",
-            |row, _| if row["name"].is_null() { "all".to_owned() } else { text(row, "name") },
-        ),
+        Column::custom("name", "NETWORK", |row, _| {
+            if row["name"].is_null() { "all".to_owned() } else { text(row, "name") }
+        }),
         Column::custom("startup_gain", "FASTER_START", |row, _| percent(row, "startup_gain")),
         Column::custom("stall_gain", "LESS_STALLING", |row, _| percent(row, "stall_gain")),
         Column::custom("extra_bytes", "EXTRA_BYTES", |row, _| percent(row, "extra_bytes")),
@@ -175,7 +182,8 @@ static MEANS: Schema = Schema {
         Column::number("start_ms", "START_MS"),
         Column::custom("stalls", "STALLS", |row, _| tenths(&row["stalls"])).right(),
         Column::number("stall_ms", "STALL_MS"),
-        Column::custom("throughput_mbps", "MBIT/S", |row, _| tenths(&row["throughput_mbps"])).right(),
+        Column::custom("throughput_mbps", "MBIT/S", |row, _| tenths(&row["throughput_mbps"]))
+            .right(),
         Column::custom("hedges", "HEDGES", |row, _| tenths(&row["hedges"])).right(),
     ],
 };
@@ -184,7 +192,8 @@ static ERRORS: Schema = Schema {
     keys: keys::<PredictorRow>,
     columns: &[
         Column::text("name", "PREDICTOR"),
-        Column::custom("median_error", "MEDIAN_ERROR", |row, _| percent(row, "median_error")).right(),
+        Column::custom("median_error", "MEDIAN_ERROR", |row, _| percent(row, "median_error"))
+            .right(),
         Column::custom("mean_error", "MEAN_ERROR", |row, _| percent(row, "mean_error")).right(),
     ],
 };
@@ -195,7 +204,9 @@ fn tenths(value: &Value) -> String {
 
 fn percent(row: &Value, key: &str) -> String {
     let interval = &row[format!("{key}_interval")];
-    match [&row[key], &interval[0], &interval[1]].map(|value| value.as_f64().map(|part| (part * 100.0).round() + 0.0)) {
+    match [&row[key], &interval[0], &interval[1]]
+        .map(|value| value.as_f64().map(|part| (part * 100.0).round() + 0.0))
+    {
         [Some(value), Some(low), Some(high)] => format!("{value:>3}% ({low} to {high})"),
         [Some(value), ..] => format!("{value}%"),
         _ => "   -".to_owned(),
@@ -218,7 +229,13 @@ impl Report {
             PredictorRow::new(name, &own)
         };
         Self {
-            gains: Gains::of(&profiles.iter().chain(traces).flat_map(|runs| runs.seeds.clone()).collect::<Vec<_>>()),
+            gains: Gains::of(
+                &profiles
+                    .iter()
+                    .chain(traces)
+                    .flat_map(|runs| runs.seeds.clone())
+                    .collect::<Vec<_>>(),
+            ),
             affected,
             profiles: profiles.iter().map(NetworkRow::new).collect(),
             traces: traces.iter().map(NetworkRow::new).collect(),
@@ -230,12 +247,20 @@ impl Report {
 
     pub(super) fn render(&self, style: &Style) -> String {
         let networks = self.profiles.iter().chain(&self.traces);
-        let stride = if style.format == OutputFormat::Wide { 1 } else { Scheduler::RoundRobin as usize };
-        let means: Vec<_> =
-            networks.clone().chain([&self.step]).flat_map(|row| row.schedulers.iter().step_by(stride)).collect();
-        let gains: Vec<_> =
-            networks.map(serde_json::to_value).chain([serde_json::to_value(&self.gains)]).flatten().collect();
-        let least = |row: &MeanRow| format!("{} {:.1} s", row.scheduler, row.buffer_min_ms as f64 / 1e3);
+        let stride =
+            if style.format == OutputFormat::Wide { 1 } else { Scheduler::RoundRobin as usize };
+        let means: Vec<_> = networks
+            .clone()
+            .chain([&self.step])
+            .flat_map(|row| row.schedulers.iter().step_by(stride))
+            .collect();
+        let gains: Vec<_> = networks
+            .map(serde_json::to_value)
+            .chain([serde_json::to_value(&self.gains)])
+            .flatten()
+            .collect();
+        let least =
+            |row: &MeanRow| format!("{} {:.1} s", row.scheduler, row.buffer_min_ms as f64 / 1e3);
         let least: Vec<_> = self.step.schedulers.iter().map(least).collect();
         let mut parts = vec![
             format!(
@@ -247,8 +272,14 @@ impl Report {
                 "Least buffer after one node steps down to {STEP_MBPS} Mbit/s at {STEP_S} s\n{}\n",
                 least.join(", ")
             ),
-            format!("Bandwidth of the next chunk, on the traces\n{}", output::table(style, &ERRORS, &self.predictors)),
-            format!("Smart against round-robin, with 95 % intervals\n{}", output::table(style, &GAINS, &gains)),
+            format!(
+                "Bandwidth of the next chunk, on the traces\n{}",
+                output::table(style, &ERRORS, &self.predictors)
+            ),
+            format!(
+                "Smart against round-robin, with 95 % intervals\n{}",
+                output::table(style, &GAINS, &gains)
+            ),
         ];
         if !self.real.is_empty() {
             parts.push(format!(

@@ -6,8 +6,11 @@ use serde::Deserialize;
 use vs_core::error::{ErrorCode, Failure};
 use vsplay_core::lab::trace::Trace;
 
-const BUILT_IN: [&str; 3] =
-    [include_str!("traces/fcc.txt"), include_str!("traces/norway.txt"), include_str!("traces/oboe.txt")];
+const BUILT_IN: [&str; 3] = [
+    include_str!("traces/fcc.txt"),
+    include_str!("traces/norway.txt"),
+    include_str!("traces/oboe.txt"),
+];
 /// Files that describe the traces of a folder.
 const OTHER_EXTENSIONS: [&str; 2] = ["md", "tsv"];
 const FILE_BYTES_MAX: u64 = 16 << 20;
@@ -23,7 +26,11 @@ type Groups = BTreeMap<String, Vec<Trace>>;
 
 pub(super) fn load(path: Option<&Path>) -> Result<Groups, Failure> {
     let Some(path) = path else {
-        return Ok([("traces".to_owned(), BUILT_IN.into_iter().filter_map(Trace::parse).collect())].into());
+        return Ok([(
+            "traces".to_owned(),
+            BUILT_IN.into_iter().filter_map(Trace::parse).collect(),
+        )]
+        .into());
     };
     let mut groups = Groups::new();
     add(path, "traces", &mut groups)?;
@@ -39,7 +46,9 @@ fn add(path: &Path, group: &str, groups: &mut Groups) -> Result<(), Failure> {
             .flatten()
             .filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
         let mut paths: Vec<_> = visible.map(|entry| entry.path()).collect();
-        paths.retain(|path| !OTHER_EXTENSIONS.iter().any(|other| path.extension() == Some(other.as_ref())));
+        paths.retain(|path| {
+            !OTHER_EXTENSIONS.iter().any(|other| path.extension() == Some(other.as_ref()))
+        });
         paths.sort();
         let group = path.file_name().map_or(group.into(), |name| name.to_string_lossy());
         return paths.iter().try_for_each(|path| add(path, &group, groups));
@@ -50,7 +59,9 @@ fn add(path: &Path, group: &str, groups: &mut Groups) -> Result<(), Failure> {
     let bytes = fs::read(path).map_err(failed)?;
     let text = encoding_rs::UTF_8.decode(&bytes).0.replace('\r', "\n");
     let trace = match serde_json::from_str::<Vec<SabreStep>>(&text) {
-        Ok(steps) => Trace::new(steps.iter().map(|step| (step.duration_ms / 1e3, step.bandwidth_kbps / 1e3))),
+        Ok(steps) => {
+            Trace::new(steps.iter().map(|step| (step.duration_ms / 1e3, step.bandwidth_kbps / 1e3)))
+        }
         Err(_) => Trace::parse(&text),
     };
     let why = "a trace has two or more lines of rising seconds and Mbit/s, as in `5.0 1.25`";

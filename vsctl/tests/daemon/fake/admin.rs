@@ -39,7 +39,8 @@ pub(super) fn three_nodes() -> FakeState {
         heartbeat_ms: Some(12),
         voter: true,
     };
-    let taken = |node| v1::TakenSnapshot { node, index: 40, bytes: 4_096, ..v1::TakenSnapshot::default() };
+    let taken =
+        |node| v1::TakenSnapshot { node, index: 40, bytes: 4_096, ..v1::TakenSnapshot::default() };
     let replica = |node| v1::Replica {
         node,
         state: vec![0xab; 32],
@@ -72,7 +73,9 @@ pub(super) fn three_nodes() -> FakeState {
 impl FakeDaemon {
     fn node(&self, id: u64) -> Result<v1::NodeInfo, Status> {
         let found = self.state().nodes.iter().find(|node| node.id == id).cloned();
-        found.ok_or_else(|| status_from_failure(&Failure::new(ErrorCode::NotFound, format!("no node n{id}"))))
+        found.ok_or_else(|| {
+            status_from_failure(&Failure::new(ErrorCode::NotFound, format!("no node n{id}")))
+        })
     }
 
     fn put(&self, node: &v1::NodeInfo) {
@@ -97,7 +100,10 @@ impl admin_server::Admin for FakeDaemon {
         }))
     }
 
-    async fn list_nodes(&self, request: Request<v1::ListNodesRequest>) -> Answer<v1::ListNodesResponse> {
+    async fn list_nodes(
+        &self,
+        request: Request<v1::ListNodesRequest>,
+    ) -> Answer<v1::ListNodesResponse> {
         let age_ms = self.check_read(request.get_ref().consistency())?;
         Ok(Response::new(v1::ListNodesResponse { items: self.state().nodes.clone(), age_ms }))
     }
@@ -117,7 +123,10 @@ impl admin_server::Admin for FakeDaemon {
         Ok(Response::new(v1::SetNodeResponse { changed: node != before, node: Some(node), epoch }))
     }
 
-    async fn remove_node(&self, request: Request<v1::RemoveNodeRequest>) -> Answer<v1::RemoveNodeResponse> {
+    async fn remove_node(
+        &self,
+        request: Request<v1::RemoveNodeRequest>,
+    ) -> Answer<v1::RemoveNodeResponse> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let request = request.into_inner();
         let mut node = self.node(request.node)?;
@@ -129,45 +138,74 @@ impl admin_server::Admin for FakeDaemon {
         if node.chunks > 0 && !request.lost {
             let job = self.start_node_job("remove", node.id)?;
             let job = (!request.dry_run).then_some(job);
-            return Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job, ..Default::default() }));
+            return Ok(Response::new(v1::RemoveNodeResponse {
+                node: Some(node),
+                changed,
+                job,
+                ..Default::default()
+            }));
         }
         if !request.dry_run {
             "out".clone_into(&mut node.state);
             self.put(&node);
         }
-        Ok(Response::new(v1::RemoveNodeResponse { node: Some(node), changed, job: None, ..Default::default() }))
+        Ok(Response::new(v1::RemoveNodeResponse {
+            node: Some(node),
+            changed,
+            job: None,
+            ..Default::default()
+        }))
     }
 
-    async fn drain_node(&self, request: Request<v1::DrainNodeRequest>) -> Answer<v1::DrainNodeResponse> {
+    async fn drain_node(
+        &self,
+        request: Request<v1::DrainNodeRequest>,
+    ) -> Answer<v1::DrainNodeResponse> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let request = request.into_inner();
         let mut node = self.node(request.node)?;
         let state = if request.undrain { "up" } else { "draining" };
         let changed = node.state != state;
         state.clone_into(&mut node.state);
-        let job = if request.undrain || !changed { None } else { Some(self.start_node_job("drain", node.id)?) };
+        let job = if request.undrain || !changed {
+            None
+        } else {
+            Some(self.start_node_job("drain", node.id)?)
+        };
         if request.dry_run {
-            return Ok(Response::new(v1::DrainNodeResponse { node: Some(node), changed, job: None }));
+            return Ok(Response::new(v1::DrainNodeResponse {
+                node: Some(node),
+                changed,
+                job: None,
+            }));
         }
         self.put(&node);
         Ok(Response::new(v1::DrainNodeResponse { node: Some(node), changed, job }))
     }
 
-    async fn plan_layout(&self, request: Request<v1::PlanLayoutRequest>) -> Answer<v1::PlanLayoutResponse> {
+    async fn plan_layout(
+        &self,
+        request: Request<v1::PlanLayoutRequest>,
+    ) -> Answer<v1::PlanLayoutResponse> {
         let mut state = self.state();
         state.storage.planned = request.into_inner().changes;
         Ok(Response::new(state.storage.plan.clone()))
     }
 
     /// Returns the current state; the next poll reports completion.
-    async fn rebalance_status(&self, _: Request<v1::RebalanceStatusRequest>) -> Answer<v1::RebalanceStatusResponse> {
+    async fn rebalance_status(
+        &self,
+        _: Request<v1::RebalanceStatusRequest>,
+    ) -> Answer<v1::RebalanceStatusResponse> {
         let mut state = self.state();
         let before = state.storage.rebalance.clone();
         if before.state == "running" {
             "idle".clone_into(&mut state.storage.rebalance.state);
             state.storage.rebalance.oldest_epoch = before.epoch;
             let moving = state.storage.jobs.iter_mut().filter(|job| Some(job.id) == before.job);
-            moving.for_each(|job| (job.chunks_done, job.bytes_done) = (job.chunks_total, job.bytes_total));
+            moving.for_each(|job| {
+                (job.chunks_done, job.bytes_done) = (job.chunks_total, job.bytes_total)
+            });
         }
         Ok(Response::new(before))
     }
@@ -204,18 +242,30 @@ impl admin_server::Admin for FakeDaemon {
         Ok(Response::new(v1::TransferLeadershipResponse { from, to, term, took_ms: 210 }))
     }
 
-    async fn take_snapshot(&self, request: Request<v1::TakeSnapshotRequest>) -> Answer<v1::TakeSnapshotResponse> {
+    async fn take_snapshot(
+        &self,
+        request: Request<v1::TakeSnapshotRequest>,
+    ) -> Answer<v1::TakeSnapshotResponse> {
         let only = request.get_ref().node;
         let mut items = self.state().snapshots.clone();
         items.retain(|taken| only.is_none_or(|id| id == taken.node));
         Ok(Response::new(v1::TakeSnapshotResponse { items }))
     }
 
-    async fn verify_replicas(&self, _: Request<v1::VerifyReplicasRequest>) -> Answer<v1::VerifyReplicasResponse> {
-        Ok(Response::new(v1::VerifyReplicasResponse { index: 41, items: self.state().replicas.clone() }))
+    async fn verify_replicas(
+        &self,
+        _: Request<v1::VerifyReplicasRequest>,
+    ) -> Answer<v1::VerifyReplicasResponse> {
+        Ok(Response::new(v1::VerifyReplicasResponse {
+            index: 41,
+            items: self.state().replicas.clone(),
+        }))
     }
 
-    async fn list_settings(&self, request: Request<v1::ListSettingsRequest>) -> Answer<v1::ListSettingsResponse> {
+    async fn list_settings(
+        &self,
+        request: Request<v1::ListSettingsRequest>,
+    ) -> Answer<v1::ListSettingsResponse> {
         self.check_read(request.get_ref().consistency())?;
         Ok(Response::new(v1::ListSettingsResponse { items: self.state().storage.settings.clone() }))
     }
@@ -223,12 +273,22 @@ impl admin_server::Admin for FakeDaemon {
     async fn set_setting(&self, request: Request<v1::SetSettingRequest>) -> Answer<v1::Setting> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let request = request.into_inner();
-        let mut setting = self.state().storage.settings.iter().find(|one| one.name == request.name).cloned().unwrap();
+        let mut setting = self
+            .state()
+            .storage
+            .settings
+            .iter()
+            .find(|one| one.name == request.name)
+            .cloned()
+            .unwrap();
         setting.value = request.value.unwrap_or(setting.default);
         Ok(Response::new(setting))
     }
 
-    async fn list_chunks(&self, _: Request<v1::ListChunksRequest>) -> Answer<v1::ListChunksResponse> {
+    async fn list_chunks(
+        &self,
+        _: Request<v1::ListChunksRequest>,
+    ) -> Answer<v1::ListChunksResponse> {
         unused()
     }
 
@@ -238,11 +298,17 @@ impl admin_server::Admin for FakeDaemon {
 
     type VerifyChunksStream = Flow<v1::ChunkInfo>;
 
-    async fn verify_chunks(&self, _: Request<v1::VerifyChunksRequest>) -> Answer<Self::VerifyChunksStream> {
+    async fn verify_chunks(
+        &self,
+        _: Request<v1::VerifyChunksRequest>,
+    ) -> Answer<Self::VerifyChunksStream> {
         unused()
     }
 
-    async fn check_chunks(&self, request: Request<v1::CheckChunksRequest>) -> Answer<v1::CheckChunksResponse> {
+    async fn check_chunks(
+        &self,
+        request: Request<v1::CheckChunksRequest>,
+    ) -> Answer<v1::CheckChunksResponse> {
         self.checked(request.get_ref())
     }
 
@@ -254,16 +320,25 @@ impl admin_server::Admin for FakeDaemon {
         unused()
     }
 
-    async fn get_layout(&self, request: Request<v1::GetLayoutRequest>) -> Answer<v1::GetLayoutResponse> {
+    async fn get_layout(
+        &self,
+        request: Request<v1::GetLayoutRequest>,
+    ) -> Answer<v1::GetLayoutResponse> {
         let age_ms = self.check_read(request.get_ref().consistency())?;
         self.layout(request.get_ref(), age_ms)
     }
 
-    async fn repair_status(&self, _: Request<v1::RepairStatusRequest>) -> Answer<v1::RepairStatusResponse> {
+    async fn repair_status(
+        &self,
+        _: Request<v1::RepairStatusRequest>,
+    ) -> Answer<v1::RepairStatusResponse> {
         Ok(Response::new(self.state().storage.repair.clone()))
     }
 
-    async fn order_repair(&self, request: Request<v1::OrderRepairRequest>) -> Answer<v1::RepairStatusResponse> {
+    async fn order_repair(
+        &self,
+        request: Request<v1::OrderRepairRequest>,
+    ) -> Answer<v1::RepairStatusResponse> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let pauses = request.get_ref().action() == v1::RepairAction::Pause;
         let repair = &mut self.state().storage.repair;
@@ -273,7 +348,10 @@ impl admin_server::Admin for FakeDaemon {
         Ok(Response::new(repair.clone()))
     }
 
-    async fn list_jobs(&self, request: Request<v1::ListJobsRequest>) -> Answer<v1::ListJobsResponse> {
+    async fn list_jobs(
+        &self,
+        request: Request<v1::ListJobsRequest>,
+    ) -> Answer<v1::ListJobsResponse> {
         let age_ms = self.check_read(request.get_ref().consistency())?;
         let items = self.state().storage.jobs.clone();
         Ok(Response::new(v1::ListJobsResponse { items, age_ms, ..v1::ListJobsResponse::default() }))

@@ -34,8 +34,12 @@ pub(crate) struct FakeStorage {
 
 /// A layout whose slots all list these nodes.
 pub(crate) fn layout(epoch: u64, nodes: [u64; 3]) -> Layout {
-    let node =
-        |id| LayoutNode { id: NodeId(id), zone: "eu".to_owned(), weight_milli: 1_000, desired_state: DesiredState::In };
+    let node = |id| LayoutNode {
+        id: NodeId(id),
+        zone: "eu".to_owned(),
+        weight_milli: 1_000,
+        desired_state: DesiredState::In,
+    };
     Layout::new(Epoch(epoch), nodes.map(node).to_vec(), vec![vec![0, 1, 2]; 4]).unwrap()
 }
 
@@ -43,7 +47,8 @@ pub(crate) fn layout(epoch: u64, nodes: [u64; 3]) -> Layout {
 pub(crate) fn part() -> Part {
     let chunk = |n: u8| ChunkRef { hash: Hash::of(&[n]), bytes: 1 << 20 };
     let segment = |n: u8| Segment { start_us: 0, duration_us: 1, chunks: vec![chunk(n)] };
-    let misplaced_replica = |n: u8, handoff| MisplacedReplica { chunk: chunk(n).hash, location: NodeId(2), handoff };
+    let misplaced_replica =
+        |n: u8, handoff| MisplacedReplica { chunk: chunk(n).hash, location: NodeId(2), handoff };
     Part {
         track: "v0".to_owned(),
         index: 0,
@@ -75,7 +80,11 @@ impl FakeDaemon {
             sha256: vec![0; 32],
             ..v1::TrackInfo::default()
         };
-        let track = v1::ManifestTrack { info: Some(info), parts: vec![part], ..v1::ManifestTrack::default() };
+        let track = v1::ManifestTrack {
+            info: Some(info),
+            parts: vec![part],
+            ..v1::ManifestTrack::default()
+        };
         Ok(Response::new(v1::Manifest {
             video: state.videos.first().cloned(),
             asset: 7,
@@ -89,11 +98,16 @@ impl FakeDaemon {
     }
 
     pub(super) fn part(&self, _: &v1::GetPartRequest) -> Answer<v1::GetPartResponse> {
-        let part = self.state().storage.part.as_ref().map(|part| part.encode().0).unwrap_or_default();
+        let part =
+            self.state().storage.part.as_ref().map(|part| part.encode().0).unwrap_or_default();
         Ok(Response::new(v1::GetPartResponse { part }))
     }
 
-    pub(super) fn layout(&self, request: &v1::GetLayoutRequest, age_ms: Option<u64>) -> Answer<v1::GetLayoutResponse> {
+    pub(super) fn layout(
+        &self,
+        request: &v1::GetLayoutRequest,
+        age_ms: Option<u64>,
+    ) -> Answer<v1::GetLayoutResponse> {
         let state = self.state();
         let current = state.storage.layouts.last().map_or(0, |layout| layout.epoch.0);
         let epoch = request.epoch.unwrap_or(current);
@@ -107,7 +121,10 @@ impl FakeDaemon {
         }))
     }
 
-    pub(super) fn checked(&self, request: &v1::CheckChunksRequest) -> Answer<v1::CheckChunksResponse> {
+    pub(super) fn checked(
+        &self,
+        request: &v1::CheckChunksRequest,
+    ) -> Answer<v1::CheckChunksResponse> {
         let state = self.state();
         let held = |hash: &[u8]| u8::from(state.storage.held.iter().any(|held| held.0 == hash));
         let states = request.hashes.chunks(32).map(held).collect();
@@ -120,23 +137,39 @@ impl FakeDaemon {
         age_ms: Option<u64>,
     ) -> Answer<v1::ListRedundancyResponse> {
         let state = self.state();
-        let named = |info: &&v1::RedundancyInfo| info.video.starts_with(&request.video) || info.title == request.video;
+        let named = |info: &&v1::RedundancyInfo| {
+            info.video.starts_with(&request.video) || info.title == request.video
+        };
         let items: Vec<_> = state.storage.redundancies.iter().filter(named).cloned().collect();
         if items.is_empty() && !request.video.is_empty() {
             return Err(not_found(format!("no video `{}`", request.video)));
         }
-        Ok(Response::new(v1::ListRedundancyResponse { items, age_ms, ..v1::ListRedundancyResponse::default() }))
+        Ok(Response::new(v1::ListRedundancyResponse {
+            items,
+            age_ms,
+            ..v1::ListRedundancyResponse::default()
+        }))
     }
 
     /// Erasure coding stays pending until there are enough nodes.
-    pub(super) fn apply_redundancy(&self, request: v1::SetRedundancyRequest) -> Answer<v1::RedundancyInfo> {
+    pub(super) fn apply_redundancy(
+        &self,
+        request: v1::SetRedundancyRequest,
+    ) -> Answer<v1::RedundancyInfo> {
         let mut state = self.state();
-        let found = state.storage.redundancies.iter_mut().find(|info| info.video.starts_with(&request.video));
+        let found = state
+            .storage
+            .redundancies
+            .iter_mut()
+            .find(|info| info.video.starts_with(&request.video));
         let kept = found.ok_or_else(|| not_found(format!("no video `{}`", request.video)))?;
         let mut info = kept.clone();
-        info.note =
-            if request.redundancy.starts_with("erasure") { "erasure deferred: 5 nodes needed, 3 up" } else { "" }
-                .to_owned();
+        info.note = if request.redundancy.starts_with("erasure") {
+            "erasure deferred: 5 nodes needed, 3 up"
+        } else {
+            ""
+        }
+        .to_owned();
         info.chosen = request.redundancy;
         if !request.dry_run {
             kept.clone_from(&info);
@@ -160,12 +193,19 @@ impl FakeDaemon {
     pub(super) fn start_node_job(&self, kind: &str, node: u64) -> Result<u64, Status> {
         let mut state = self.state();
         if state.storage.no_room {
-            let failure = Failure::new(ErrorCode::NoSpace, "there is no room").because("n3 would be 97 % full");
+            let failure = Failure::new(ErrorCode::NoSpace, "there is no room")
+                .because("n3 would be 97 % full");
             return Err(status_from_failure(&failure));
         }
         let id = state.storage.jobs.last().map_or(1, |job| job.id + 1);
         let (kind, running) = (kind.to_owned(), "running".to_owned());
-        state.storage.jobs.push(v1::Job { id, kind, state: running, node: Some(node), ..v1::Job::default() });
+        state.storage.jobs.push(v1::Job {
+            id,
+            kind,
+            state: running,
+            node: Some(node),
+            ..v1::Job::default()
+        });
         Ok(id)
     }
 
@@ -176,7 +216,8 @@ impl FakeDaemon {
         self.one_job(id, |job| {
             if ends {
                 "done".clone_into(&mut job.state);
-                (job.chunks_done, job.bytes_done, job.reads_failed) = (3_102, 6_549_900_000, Some(0));
+                (job.chunks_done, job.bytes_done, job.reads_failed) =
+                    (3_102, 6_549_900_000, Some(0));
                 (job.began_at_ms, job.ended_at_ms) = (1_700_000_000_000, Some(1_700_000_072_000));
             }
         })?;

@@ -20,7 +20,10 @@ pub struct RefusalQueue {
 
 impl Default for RefusalQueue {
     fn default() -> Self {
-        Self { waiting: BTreeMap::new(), rate: RateLimit::new(REFUSALS_PER_HOUR, Duration::from_secs(3_600)) }
+        Self {
+            waiting: BTreeMap::new(),
+            rate: RateLimit::new(REFUSALS_PER_HOUR, Duration::from_secs(3_600)),
+        }
     }
 }
 
@@ -34,7 +37,10 @@ impl RefusalQueue {
                 ..Default::default()
             };
         }
-        self.waiting.entry(entry.facts.clone()).and_modify(|first| first.count += 1).or_insert(entry);
+        self.waiting
+            .entry(entry.facts.clone())
+            .and_modify(|first| first.count += 1)
+            .or_insert(entry);
     }
 
     /// The oldest one, if it may be written now.
@@ -55,12 +61,16 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::VideoPurge { video } => format!("{video} purge"),
         Command::RedundancySet { video, redundancy } => format!("{video} {redundancy:?}"),
         Command::UploadBegin(begin) => format!("{} {}", begin.upload, begin.title),
-        Command::UploadReceived { upload, .. } | Command::UploadAbort { upload } => upload.to_string(),
-        Command::EncodeRequest { asset, renditions, .. } => format!("{asset} {}", renditions.join(",")),
-        Command::TrackRemove { asset, track } => format!("{asset} {track}"),
-        Command::NodeSet { node, .. } | Command::NodeRemove { node, .. } | Command::NodeHide { node } => {
-            node.to_string()
+        Command::UploadReceived { upload, .. } | Command::UploadAbort { upload } => {
+            upload.to_string()
         }
+        Command::EncodeRequest { asset, renditions, .. } => {
+            format!("{asset} {}", renditions.join(","))
+        }
+        Command::TrackRemove { asset, track } => format!("{asset} {track}"),
+        Command::NodeSet { node, .. }
+        | Command::NodeRemove { node, .. }
+        | Command::NodeHide { node } => node.to_string(),
         Command::NodeSetDesiredState { node, desired_state } => format!("{node} {desired_state:?}"),
         Command::JobControl { job, action } => format!("{job} {action:?}"),
         Command::SettingSet { name, value } => format!("{name} = {value}"),

@@ -9,7 +9,9 @@ use vs_core::{
 };
 
 use super::routes::Need;
-use crate::meta::table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, VideoRecord};
+use crate::meta::table::{
+    AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, VideoRecord,
+};
 
 pub const LOGIN_HINT: &str = "log in: `vsctl login --user NAME`, or with a token `vsctl login`";
 
@@ -33,10 +35,16 @@ pub struct TokenHolder {
 ///
 /// # Errors
 /// Which of these it is not.
-pub fn check_token(token: Option<TokenRecord>, noun: &str, now_ms: u64) -> Result<TokenRecord, Failure> {
-    let refused = |what: &str| Failure::new(ErrorCode::Unauthenticated, format!("the {noun} {what}"));
-    let token =
-        token.ok_or_else(|| refused("is not known to this library").because("it is wrong, or has ended long ago"))?;
+pub fn check_token(
+    token: Option<TokenRecord>,
+    noun: &str,
+    now_ms: u64,
+) -> Result<TokenRecord, Failure> {
+    let refused =
+        |what: &str| Failure::new(ErrorCode::Unauthenticated, format!("the {noun} {what}"));
+    let token = token.ok_or_else(|| {
+        refused("is not known to this library").because("it is wrong, or has ended long ago")
+    })?;
     match token.ended_ms(now_ms) {
         None => Ok(token),
         Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),
@@ -70,7 +78,9 @@ impl Caller {
                     Grant::Api { scopes } if scope == Scope::Read => {
                         scopes.iter().any(|scope| *scope != Scope::Metrics)
                     }
-                    Grant::Api { scopes } => scopes.contains(&scope) || scopes.contains(&Scope::Admin),
+                    Grant::Api { scopes } => {
+                        scopes.contains(&scope) || scopes.contains(&Scope::Admin)
+                    }
                     Grant::Join { .. } | Grant::Link { .. } => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
@@ -90,17 +100,26 @@ impl Caller {
         let TokenHolder { token, account } = match (self, need) {
             (Self::Anybody | Self::Node(_), _) | (_, Need::Nothing) => return Ok(()),
             (Self::Nobody, _) => {
-                return Err(Failure::new(ErrorCode::Unauthenticated, "this library needs a log-in").hint(LOGIN_HINT));
+                return Err(Failure::new(
+                    ErrorCode::Unauthenticated,
+                    "this library needs a log-in",
+                )
+                .hint(LOGIN_HINT));
             }
             (Self::Token(holder), _) => &**holder,
         };
         let scope = match (&token.grant, need) {
-            (Grant::Link { .. }, Need::Play) | (Grant::Link { may_download: true, .. }, Need::Download) => {
+            (Grant::Link { .. }, Need::Play)
+            | (Grant::Link { may_download: true, .. }, Need::Download) => {
                 return Ok(());
             }
-            (Grant::Link { .. }, _) => return Err(denied("the link is only for watching its video".to_owned())),
+            (Grant::Link { .. }, _) => {
+                return Err(denied("the link is only for watching its video".to_owned()));
+            }
             (Grant::Join { .. }, _) => {
-                return Err(denied("this token is for `vsd serve --join`".to_owned()).hint(LOGIN_HINT));
+                return Err(
+                    denied("this token is for `vsd serve --join`".to_owned()).hint(LOGIN_HINT)
+                );
             }
             (_, Need::Nothing | Need::Account) => return Ok(()),
             (_, Need::Node) => return Err(denied("only nodes of the cluster do this".to_owned())),
@@ -121,7 +140,9 @@ impl Caller {
 
     #[must_use]
     pub fn may_see(&self, video: &VideoRecord) -> bool {
-        let Some(TokenHolder { token, account }) = self.holder() else { return self.has(Scope::Read) };
+        let Some(TokenHolder { token, account }) = self.holder() else {
+            return self.has(Scope::Read);
+        };
         let is_owner = video.access.owner == Some(account.id);
         match token.grant {
             // for as long as its maker could make it again
@@ -130,8 +151,13 @@ impl Caller {
                 shared == video.id && video.trashed.is_none() && account.role >= needed
             }
             _ => {
-                let is_viewer = video.access.viewers.as_ref().is_none_or(|viewers| viewers.contains(&account.id));
-                self.has(Scope::Operate) || self.has(Scope::Read) && (is_owner || is_viewer && video.trashed.is_none())
+                let is_viewer = video
+                    .access
+                    .viewers
+                    .as_ref()
+                    .is_none_or(|viewers| viewers.contains(&account.id));
+                self.has(Scope::Operate)
+                    || self.has(Scope::Read) && (is_owner || is_viewer && video.trashed.is_none())
             }
         }
     }

@@ -26,7 +26,13 @@ impl<K: Ord + Clone> RateLimit<K> {
             return Duration::ZERO;
         }
         if self.used_until.len() >= KEYS_MAX {
-            let median = *self.used_until.values().copied().collect::<Vec<_>>().select_nth_unstable(KEYS_MAX / 2).1;
+            let median = *self
+                .used_until
+                .values()
+                .copied()
+                .collect::<Vec<_>>()
+                .select_nth_unstable(KEYS_MAX / 2)
+                .1;
             self.used_until.retain(|_, until| *until > median.max(now));
         }
         let cost = self.cost(units);
@@ -57,7 +63,9 @@ impl<K: Ord + Clone> RateLimit<K> {
     }
 
     fn cost(&self, units: u64) -> Duration {
-        let nanos = (self.period.as_nanos() * u128::from(units)).checked_div(self.units.into()).unwrap_or(0);
+        let nanos = (self.period.as_nanos() * u128::from(units))
+            .checked_div(self.units.into())
+            .unwrap_or(0);
         Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
     }
 }

@@ -183,10 +183,17 @@ pub fn find_route(method: Option<&str>, path: &str) -> Option<(&'static str, Nee
     let method = method.map(|method| if method == "HEAD" { "GET" } else { method });
     let matches = |route: &str| {
         let Some(method) = method else { return route == path };
-        let Some(pattern) = route.strip_prefix(method).and_then(|rest| rest.strip_prefix(' ')) else { return false };
+        let Some(pattern) = route.strip_prefix(method).and_then(|rest| rest.strip_prefix(' '))
+        else {
+            return false;
+        };
         let mut parts = path.split('/');
-        pattern.split('/').all(|wanted| parts.next().is_some_and(|part| wanted == "*" || wanted == part))
+        pattern
+            .split('/')
+            .all(|wanted| parts.next().is_some_and(|part| wanted == "*" || wanted == part))
             && parts.next().is_none()
     };
-    ROUTES.iter().find_map(|(need, routes)| Some((*routes.iter().find(|route| matches(route))?, *need)))
+    ROUTES
+        .iter()
+        .find_map(|(need, routes)| Some((*routes.iter().find(|route| matches(route))?, *need)))
 }

@@ -29,7 +29,12 @@ impl FailureDetector {
     #[must_use]
     pub fn new(timing: &Timing, now_ms: u64) -> Self {
         let down_after_ms = u64::try_from(timing.down_after.as_millis()).unwrap_or(u64::MAX);
-        Self { down_after_ms, watching_since_ms: now_ms, last_check_ms: now_ms, last_heartbeat_ms: BTreeMap::new() }
+        Self {
+            down_after_ms,
+            watching_since_ms: now_ms,
+            last_check_ms: now_ms,
+            last_heartbeat_ms: BTreeMap::new(),
+        }
     }
 
     pub fn record_heartbeat(&mut self, node: NodeId, now_ms: u64) {
@@ -55,7 +60,9 @@ impl FailureDetector {
     /// Up, suspect or down.
     #[must_use]
     pub fn liveness(&self, node: NodeId, now_ms: u64) -> NodeState {
-        if self.is_stalled(now_ms) || now_ms.saturating_sub(self.watching_since_ms) < self.down_after_ms {
+        if self.is_stalled(now_ms)
+            || now_ms.saturating_sub(self.watching_since_ms) < self.down_after_ms
+        {
             return NodeState::Up;
         }
         match self.silent_ms(node, now_ms) {
@@ -83,13 +90,19 @@ impl FailureDetector {
     /// Whether the node has sent a heartbeat since monitoring last restarted.
     #[must_use]
     pub fn has_heard_from(&self, node: NodeId) -> bool {
-        self.last_heartbeat_ms.get(&node).is_some_and(|heard_ms| *heard_ms >= self.watching_since_ms)
+        self.last_heartbeat_ms
+            .get(&node)
+            .is_some_and(|heard_ms| *heard_ms >= self.watching_since_ms)
     }
 
     /// How long the node has been silent; 0 unless it is down.
     #[must_use]
     pub fn down_ms(&self, node: NodeId, now_ms: u64) -> u64 {
-        if self.liveness(node, now_ms) == NodeState::Down { self.silent_ms(node, now_ms) } else { 0 }
+        if self.liveness(node, now_ms) == NodeState::Down {
+            self.silent_ms(node, now_ms)
+        } else {
+            0
+        }
     }
 
     /// How long the node has been silent while this leader watched.

@@ -196,7 +196,10 @@ pub trait NodeHost: ChunkSource {
     fn local_state(&self) -> Self::State;
 
     /// Proposes a command to the metadata log. The response tells whether it was accepted.
-    fn propose(&self, command: Command) -> impl Future<Output = Result<Response, Unavailable>> + Send;
+    fn propose(
+        &self,
+        command: Command,
+    ) -> impl Future<Output = Result<Response, Unavailable>> + Send;
 
     /// The state of each of these chunks on a node; [`ReplicaState::Unknown`] when the node does not answer.
     fn query_chunks(

@@ -50,7 +50,9 @@ impl ClusterView {
             NodeState::Down | NodeState::Out => NodeState::Down,
             // a new leader has not heard from these yet
             NodeState::Suspect | NodeState::Unknown => NodeState::Suspect,
-            NodeState::Up | NodeState::Full | NodeState::Draining if node.is_full() => NodeState::Full,
+            NodeState::Up | NodeState::Full | NodeState::Draining if node.is_full() => {
+                NodeState::Full
+            }
             NodeState::Up | NodeState::Full | NodeState::Draining => NodeState::Up,
         }
     }
@@ -73,13 +75,16 @@ impl ClusterNode {
 
     /// Whether the node takes no more chunks.
     fn is_full(&self) -> bool {
-        self.disk_available_bytes.map_or_else(|| self.used_percent() >= FULL_PERCENT, |room| room == 0)
+        self.disk_available_bytes
+            .map_or_else(|| self.used_percent() >= FULL_PERCENT, |room| room == 0)
     }
 
     /// 0 when the size of the disks is unknown.
     #[must_use]
     pub fn used_percent(&self) -> u64 {
-        let percent = (u128::from(self.disk_used_bytes) * 100).checked_div(self.disk_total_bytes.into()).unwrap_or(0);
+        let percent = (u128::from(self.disk_used_bytes) * 100)
+            .checked_div(self.disk_total_bytes.into())
+            .unwrap_or(0);
         u64::try_from(percent).unwrap_or(u64::MAX)
     }
 }
@@ -122,7 +127,10 @@ mod tests {
             NodeState::Full,
             NodeState::Up,
         ];
-        assert_eq!((1..=11).map(|id| cluster.target_state(NodeId(id))).collect::<Vec<_>>(), expected);
+        assert_eq!(
+            (1..=11).map(|id| cluster.target_state(NodeId(id))).collect::<Vec<_>>(),
+            expected
+        );
     }
 }
 
@@ -143,7 +151,11 @@ impl DiskUsage {
     /// includes chunks that will be deleted.
     #[must_use]
     pub fn assume_full(self, placed_bytes: u64) -> Self {
-        Self { used_bytes: placed_bytes.max(self.usual_limit_bytes()), reported_available_bytes: Some(0), ..self }
+        Self {
+            used_bytes: placed_bytes.max(self.usual_limit_bytes()),
+            reported_available_bytes: Some(0),
+            ..self
+        }
     }
 
     fn usual_limit_bytes(self) -> u64 {

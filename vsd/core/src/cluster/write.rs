@@ -55,7 +55,10 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     let mut wait = RETRY_MIN;
     loop {
         match step().await {
-            Err(failure) if failure.code.is_retryable() && host.now().saturating_sub(started) < RETRY_BUDGET => {
+            Err(failure)
+                if failure.code.is_retryable()
+                    && host.now().saturating_sub(started) < RETRY_BUDGET =>
+            {
                 host.on_event(RepairEvent::UploadStepRetried(&failure));
                 host.sleep(wait).await;
                 wait = (wait * 2).min(RETRY_MAX);
@@ -102,7 +105,9 @@ pub async fn store_group<S: NodeHost>(
         let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
         if in_flight.is_empty() {
             sleep.await;
-        } else if let Either::Left((Some((node, answer)), _)) = select(in_flight.next(), sleep).await {
+        } else if let Either::Left((Some((node, answer)), _)) =
+            select(in_flight.next(), sleep).await
+        {
             write.on_answer(node, answer, elapsed());
         }
     }
@@ -210,7 +215,9 @@ impl QuorumError {
     /// Whether the full nodes alone prevent a quorum.
     #[must_use]
     pub fn is_out_of_space(&self) -> bool {
-        self.stored + self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count() < self.quorum
+        self.stored
+            + self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count()
+            < self.quorum
     }
 }
 
@@ -219,7 +226,10 @@ impl From<QuorumError> for Failure {
         let code = if error.is_out_of_space() { ErrorCode::NoSpace } else { ErrorCode::NoQuorum };
         let QuorumError { stripe, stored, quorum, locations, missing } = error;
         let what = if stripe { "stripe" } else { "chunk" };
-        let mut failure = Self::new(code, format!("a {what} is on {stored} of {locations} nodes (need {quorum})"));
+        let mut failure = Self::new(
+            code,
+            format!("a {what} is on {stored} of {locations} nodes (need {quorum})"),
+        );
         failure.why = shortened(&missing, |(node, reason)| format!("{node}: {reason}"));
         failure
     }
@@ -228,7 +238,12 @@ impl From<QuorumError> for Failure {
 /// One line per item, truncated after [`LINES_MAX`].
 pub(crate) fn shortened<T>(items: &[T], line: impl Fn(&T) -> String) -> Vec<String> {
     let more = items.len().checked_sub(LINES_MAX).filter(|more| *more > 0);
-    items.iter().take(LINES_MAX).map(line).chain(more.map(|more| format!("and {more} more"))).collect()
+    items
+        .iter()
+        .take(LINES_MAX)
+        .map(line)
+        .chain(more.map(|more| format!("and {more} more")))
+        .collect()
 }
 
 /// A PUT of a member to a node, for one location of the group.
@@ -262,8 +277,10 @@ impl GroupWrite {
     pub fn new(group: ChunkGroup, layout: &Layout, current: &Layout) -> Self {
         let locations = layout.nodes_for(&group.key, group.width);
         let listed = layout.nodes.iter().chain(&current.nodes);
-        let eligible = listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
-        let mut handoff_candidates: Vec<_> = eligible.filter(|node| !locations.contains(node)).collect();
+        let eligible =
+            listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
+        let mut handoff_candidates: Vec<_> =
+            eligible.filter(|node| !locations.contains(node)).collect();
         handoff_candidates.sort_unstable();
         handoff_candidates.dedup();
         let quorum = group.write_quorum(layout.width());
@@ -277,7 +294,10 @@ impl GroupWrite {
 
     /// The node has answered its last PUT.
     pub fn on_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
-        let Some(attempt) = self.attempts.iter_mut().find(|attempt| attempt.node == node && attempt.answer.is_none())
+        let Some(attempt) = self
+            .attempts
+            .iter_mut()
+            .find(|attempt| attempt.node == node && attempt.answer.is_none())
         else {
             return;
         };
@@ -295,8 +315,9 @@ impl GroupWrite {
             self.begin(now, &state_of)
         };
         let waits = self.attempts.iter().filter(|attempt| self.is_awaited(attempt));
-        let limits = waits
-            .flat_map(|attempt| [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]);
+        let limits = waits.flat_map(|attempt| {
+            [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]
+        });
         match limits.filter(|until| *until > now).min() {
             Some(until) => WriteStep::Wait { puts, until },
             None if self.quorum_at.is_some() => WriteStep::Stored { misplaced: self.misplaced() },
@@ -314,7 +335,9 @@ impl GroupWrite {
                 puts.push(self.send(place, node, now));
             }
         }
-        let covered = (0..self.locations.len()).filter(|place| self.is_covered(*place, now, state_of)).count();
+        let covered = (0..self.locations.len())
+            .filter(|place| self.is_covered(*place, now, state_of))
+            .count();
         if covered < self.quorum {
             // The last resort: the state of the nodes may be wrong, and a location that answers frees its handoff node.
             for place in 0..self.locations.len() {
@@ -335,12 +358,15 @@ impl GroupWrite {
     fn next_node(&self, place: usize, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
         let own = self.locations[place];
         let own_if = |state| (!self.was_sent(own) && state_of(own) == state).then_some(own);
-        own_if(NodeState::Up).or_else(|| self.next_handoff(state_of)).or_else(|| own_if(NodeState::Suspect))
+        own_if(NodeState::Up)
+            .or_else(|| self.next_handoff(state_of))
+            .or_else(|| own_if(NodeState::Suspect))
     }
 
     /// The next handoff node, chosen by hashing the group key to spread the load.
     fn next_handoff(&self, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
-        let free = |node: &&NodeId| state_of(**node) == NodeState::Up && self.can_take_member(**node);
+        let free =
+            |node: &&NodeId| state_of(**node) == NodeState::Up && self.can_take_member(**node);
         let score = |node: NodeId| {
             let mut seed = [0; 40];
             seed[..32].copy_from_slice(&self.group.key.0);
@@ -365,7 +391,8 @@ impl GroupWrite {
 
     /// The node that is recorded for a location: the location itself, or the first handoff node.
     fn holder(&self, place: usize) -> Option<NodeId> {
-        let mut durable = self.attempts.iter().filter(|sent| sent.place == place && sent.is_durable());
+        let mut durable =
+            self.attempts.iter().filter(|sent| sent.place == place && sent.is_durable());
         let own = durable.clone().find(|sent| sent.node == self.locations[place]);
         own.or_else(|| durable.next()).map(|sent| sent.node)
     }
@@ -374,15 +401,25 @@ impl GroupWrite {
         (0..self.locations.len()).filter(|place| self.holder(*place).is_some()).count()
     }
 
-    fn is_covered(&self, place: usize, now: Duration, state_of: &impl Fn(NodeId) -> NodeState) -> bool {
-        let is_pending =
-            |attempt: &PutAttempt| attempt.answer.is_none() && now < self.handoff_deadline(attempt, state_of);
+    fn is_covered(
+        &self,
+        place: usize,
+        now: Duration,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> bool {
+        let is_pending = |attempt: &PutAttempt| {
+            attempt.answer.is_none() && now < self.handoff_deadline(attempt, state_of)
+        };
         self.holder(place).is_some()
             || self.attempts.iter().any(|attempt| attempt.place == place && is_pending(attempt))
     }
 
     /// When a handoff node may replace this PUT.
-    fn handoff_deadline(&self, attempt: &PutAttempt, state_of: &impl Fn(NodeId) -> NodeState) -> Duration {
+    fn handoff_deadline(
+        &self,
+        attempt: &PutAttempt,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> Duration {
         if state_of(attempt.node).is_silent() {
             return attempt.started + HANDOFF_DELAY_SILENT;
         }
@@ -390,7 +427,11 @@ impl GroupWrite {
     }
 
     /// When this PUT times out.
-    fn answer_deadline(&self, attempt: &PutAttempt, state_of: &impl Fn(NodeId) -> NodeState) -> Duration {
+    fn answer_deadline(
+        &self,
+        attempt: &PutAttempt,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> Duration {
         if state_of(attempt.node).is_silent() {
             return self.until(attempt, PUT_TIMEOUT_SILENT, HANDOFF_DELAY_SILENT);
         }
@@ -400,12 +441,15 @@ impl GroupWrite {
     /// The deadline of a PUT: `timeout` after its start, or `grace` after the quorum if that is earlier.
     fn until(&self, attempt: &PutAttempt, timeout: Duration, grace: Duration) -> Duration {
         let timeout = attempt.started + timeout;
-        self.quorum_at.map_or(timeout, |at| timeout.min(attempt.started.max(at) + grace).min(at + STRAGGLER_MAX))
+        self.quorum_at.map_or(timeout, |at| {
+            timeout.min(attempt.started.max(at) + grace).min(at + STRAGGLER_MAX)
+        })
     }
 
     /// Whether the answer still matters.
     fn is_awaited(&self, attempt: &PutAttempt) -> bool {
-        attempt.answer.is_none() && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())
+        attempt.answer.is_none()
+            && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())
     }
 
     fn misplaced(&self) -> Vec<MisplacedReplica> {
@@ -413,15 +457,25 @@ impl GroupWrite {
         let elsewhere = locations.filter_map(|(at, place)| {
             let chunk = self.group.members[self.group.member_at(at)].hash;
             let handoff = self.holder(at);
-            (handoff != Some(*place)).then_some(MisplacedReplica { chunk, location: *place, handoff })
+            (handoff != Some(*place)).then_some(MisplacedReplica {
+                chunk,
+                location: *place,
+                handoff,
+            })
         });
         elsewhere.filter(|_| !injected!(HandoffNotRecorded)).collect()
     }
 
     fn quorum_error(&self, state_of: &impl Fn(NodeId) -> NodeState) -> QuorumError {
-        let holders: Vec<_> = (0..self.locations.len()).filter_map(|place| self.holder(place)).collect();
-        let nodes = self.locations.iter().chain(&self.handoff_candidates).filter(|node| !holders.contains(node));
-        let missing = nodes.map(|node| (*node, self.missing_reason(*node, state_of(*node)))).collect();
+        let holders: Vec<_> =
+            (0..self.locations.len()).filter_map(|place| self.holder(place)).collect();
+        let nodes = self
+            .locations
+            .iter()
+            .chain(&self.handoff_candidates)
+            .filter(|node| !holders.contains(node));
+        let missing =
+            nodes.map(|node| (*node, self.missing_reason(*node, state_of(*node)))).collect();
         let (stripe, locations) = (self.group.is_stripe(), self.locations.len());
         QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations, missing }
     }

@@ -31,33 +31,49 @@ fn lines_of(Picture { width, height, .. }: Picture) -> u32 {
 }
 
 /// The track that a rendition is made of.
-pub(crate) fn source_of<'a>(presentation: &'a Presentation, rendition: &Rendition) -> Option<&'a Stream> {
+pub(crate) fn source_of<'a>(
+    presentation: &'a Presentation,
+    rendition: &Rendition,
+) -> Option<&'a Stream> {
     match rendition {
         Rendition::Aac { source } => presentation.stream(source),
         // a film that was cropped by a few pixels keeps its step
-        Rendition::H264 { lines } => {
-            presentation.picture().filter(|video| lines - lines / 50 <= lines_of(video.track.picture()))
-        }
+        Rendition::H264 { lines } => presentation
+            .picture()
+            .filter(|video| lines - lines / 50 <= lines_of(video.track.picture())),
     }
 }
 
 /// Those of `wanted` that the video lacks and that are not above its source, with what browsers need. The quickest is first.
 #[must_use]
 pub fn missing_renditions(presentation: &Presentation, wanted: Vec<Rendition>) -> Vec<String> {
-    let mut all: BTreeSet<_> = wanted.into_iter().filter(|wanted| source_of(presentation, wanted).is_some()).collect();
-    let silent = presentation.audio(Audience::Source).into_iter().filter(|stream| !stream.plays_in_browsers());
+    let mut all: BTreeSet<_> =
+        wanted.into_iter().filter(|wanted| source_of(presentation, wanted).is_some()).collect();
+    let silent = presentation
+        .audio(Audience::Source)
+        .into_iter()
+        .filter(|stream| !stream.plays_in_browsers());
     all.extend(silent.map(|stream| Rendition::Aac { source: stream.track.name.clone() }));
     if let [source] = presentation.video(Audience::Browsers)[..]
         && !source.plays_in_browsers()
         && !matches!(all.last(), Some(Rendition::H264 { .. }))
     {
-        all.insert(Rendition::H264 { lines: lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0) });
+        all.insert(Rendition::H264 {
+            lines: lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0),
+        });
     }
-    all.iter().map(Rendition::to_string).filter(|name| presentation.stream(name).is_none()).collect()
+    all.iter()
+        .map(Rendition::to_string)
+        .filter(|name| presentation.stream(name).is_none())
+        .collect()
 }
 
 /// The empty track of a rendition, and the output arguments of ffmpeg that make it of `source`.
-pub(crate) fn plan(rendition: &Rendition, source: &Stream, version: FfmpegVersion) -> (Track, String) {
+pub(crate) fn plan(
+    rendition: &Rendition,
+    source: &Stream,
+    version: FfmpegVersion,
+) -> (Track, String) {
     let from = &source.track;
     let empty = |kind, codec| Track {
         language: from.language.clone(),
@@ -67,20 +83,26 @@ pub(crate) fn plan(rendition: &Rendition, source: &Stream, version: FfmpegVersio
     };
     let &Rendition::H264 { lines } = rendition else {
         let (channels, sample_rate) = (from.channels.min(2), 48_000);
-        let args =
-            format!("-c:a aac -ac {channels} -b:a {}k -af aresample={sample_rate}:async=1 {MUXER}", 80 * channels);
+        let args = format!(
+            "-c:a aac -ac {channels} -b:a {}k -af aresample={sample_rate}:async=1 {MUXER}",
+            80 * channels
+        );
         return (Track { channels, sample_rate, ..empty(TrackKind::Audio, "aac") }, args);
     };
     let picture = from.picture();
     let (width, height) = picture.scaled(lines, lines_of(picture));
     // newer codecs need half the bits of H.264
     let source_kbps = from.bitrate_bps() / if from.codec == "h264" { 1_000 } else { 500 };
-    let step_kbps = LADDER.iter().find(|(step, _)| *step >= lines).map_or(u64::MAX, |(_, kbps)| *kbps);
+    let step_kbps =
+        LADDER.iter().find(|(step, _)| *step >= lines).map_or(u64::MAX, |(_, kbps)| *kbps);
     let kbps = step_kbps.min(source_kbps.max(KBPS_MIN));
     // hls.js shifts the picture against the sound whenever the timescale changes
     let timescale = Header::of_init(&from.init).map_or(90_000, |header| header.timescale);
     // a little early, because the first frame from that time on is taken
-    let keys: Vec<_> = key_times_us(source).iter().map(|us| format!("{}ms", us.saturating_sub(500) / 1_000)).collect();
+    let keys: Vec<_> = key_times_us(source)
+        .iter()
+        .map(|us| format!("{}ms", us.saturating_sub(500) / 1_000))
+        .collect();
     let args = format!(
         "-c:v libx264 -preset veryfast -crf 21 -maxrate {kbps}k -bufsize {}k -pix_fmt yuv420p -threads 4 \
          -enc_time_base 1/{timescale} -video_track_timescale {timescale} -sc_threshold 0 -g {} -force_key_frames {} {} \
@@ -97,11 +119,17 @@ pub(crate) fn plan(rendition: &Rendition, source: &Stream, version: FfmpegVersio
 
 /// Where the source has real key pictures, and evenly between those that are too far apart.
 pub(crate) fn key_times_us(source: &Stream) -> Vec<u64> {
-    let mut real: BTreeSet<_> =
-        source.pieces.iter().map(|piece| piece.start_us).chain([source.track.duration_us]).collect();
+    let mut real: BTreeSet<_> = source
+        .pieces
+        .iter()
+        .map(|piece| piece.start_us)
+        .chain([source.track.duration_us])
+        .collect();
     for key in source.boundaries.iter().filter(|at| at.start == FragmentStart::Key) {
-        let is_alone =
-            real.range(key.time_us.saturating_sub(KEY_GAP_US_MIN)..key.time_us + KEY_GAP_US_MIN).next().is_none();
+        let is_alone = real
+            .range(key.time_us.saturating_sub(KEY_GAP_US_MIN)..key.time_us + KEY_GAP_US_MIN)
+            .next()
+            .is_none();
         if is_alone && real.len() < FORCED_KEYS_MAX / 2 {
             real.insert(key.time_us);
         }

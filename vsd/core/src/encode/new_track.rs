@@ -61,28 +61,51 @@ pub(crate) struct NewTrack<'a, N> {
 }
 
 impl<'a, N: NodeHost> NewTrack<'a, N> {
-    pub(crate) async fn begin(host: &'a OneTrack<'a, N>, id: AssetId, job: Option<JobId>) -> Result<Self, Failure> {
+    pub(crate) async fn begin(
+        host: &'a OneTrack<'a, N>,
+        id: AssetId,
+        job: Option<JobId>,
+    ) -> Result<Self, Failure> {
         let node = host.node();
-        let begun = node.propose(Command::TrackBegin { asset: id, node: node.node_id(), job }).await?.into_result()?;
+        let begun = node
+            .propose(Command::TrackBegin { asset: id, node: node.node_id(), job })
+            .await?
+            .into_result()?;
         let gone = || Failure::new(ErrorCode::Conflict, "the video has changed meanwhile");
-        let Response::Pending { version, ballot, scheme, epoch, .. } = begun else { return Err(gone()) };
+        let Response::Pending { version, ballot, scheme, epoch, .. } = begun else {
+            return Err(gone());
+        };
         // chunks are sent with this node's log index, which garbage collection needs to be that of the version at least
         let state = node.linearizable_state().await?;
         let asset = state.view().asset(id).map_err(Unavailable::from)?.ok_or_else(gone)?;
         let layout = state.view().layout(epoch).map_err(Unavailable::from)?.ok_or_else(gone)?;
-        let writer = TrackWriter { host, asset: id, version, ballot, scheme, layout, committed: Mutex::default() };
+        let writer = TrackWriter {
+            host,
+            asset: id,
+            version,
+            ballot,
+            scheme,
+            layout,
+            committed: Mutex::default(),
+        };
         Ok(Self { asset, writer, bytes_done: 0.into(), bytes_total: 0.into() })
     }
 
     /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the version is dropped.
-    pub(crate) async fn commit(&self, writing: impl Future<Output = Result<Track, Failure>>) -> Result<(), Failure> {
-        let (node, asset, version) = (self.writer.host.node(), self.writer.asset, self.writer.version);
+    pub(crate) async fn commit(
+        &self,
+        writing: impl Future<Output = Result<Track, Failure>>,
+    ) -> Result<(), Failure> {
+        let (node, asset, version) =
+            (self.writer.host.node(), self.writer.asset, self.writer.version);
         let renewing = async {
             loop {
-                let (bytes_done, bytes_total) = (self.bytes_done.load(Relaxed), self.bytes_total.load(Relaxed));
+                let (bytes_done, bytes_total) =
+                    (self.bytes_done.load(Relaxed), self.bytes_total.load(Relaxed));
                 // without a quorum cluster time stands still, so the lease lasts
-                if let Ok(Response::Rejected(why)) =
-                    node.propose(Command::TrackRenew { asset, version, bytes_done, bytes_total }).await
+                if let Ok(Response::Rejected(why)) = node
+                    .propose(Command::TrackRenew { asset, version, bytes_done, bytes_total })
+                    .await
                 {
                     return Err(Failure::new(ErrorCode::Fenced, why.to_string()));
                 }
@@ -97,13 +120,21 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
     pub(crate) async fn abort(&self, failure: Option<String>) {
         // otherwise the lease ends it
         drop(
-            self.propose(Command::TrackAbort { asset: self.writer.asset, version: self.writer.version, failure }).await,
+            self.propose(Command::TrackAbort {
+                asset: self.writer.asset,
+                version: self.writer.version,
+                failure,
+            })
+            .await,
         );
     }
 
     pub(crate) async fn propose(&self, command: Command) -> Result<(), Failure> {
         let node = self.writer.host.node();
-        with_retries(node, || async { Ok(node.propose(command.clone()).await?.into_result().map(drop)?) }).await
+        with_retries(node, || async {
+            Ok(node.propose(command.clone()).await?.into_result().map(drop)?)
+        })
+        .await
     }
 }
 
@@ -112,21 +143,31 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
 /// # Errors
 /// When it is neither subtitles nor a poster.
 pub fn sidecar_track(asset: &AssetRecord, sidecar: &Sidecar) -> Result<Track, Failure> {
-    let numbers = asset.tracks.iter().filter_map(|track| track.name.strip_prefix('s')?.parse::<usize>().ok());
-    Ok(sidecar_tracks(std::slice::from_ref(sidecar), numbers.max().map_or(0, |last| last + 1))?.remove(0))
+    let numbers =
+        asset.tracks.iter().filter_map(|track| track.name.strip_prefix('s')?.parse::<usize>().ok());
+    Ok(sidecar_tracks(std::slice::from_ref(sidecar), numbers.max().map_or(0, |last| last + 1))?
+        .remove(0))
 }
 
 /// Adds subtitles or a poster.
 ///
 /// # Errors
 /// When the file is neither, the asset is being changed, or the chunks cannot be stored.
-pub async fn add_sidecar(node: &impl NodeHost, asset: AssetId, sidecar: Sidecar) -> Result<(), Failure> {
+pub async fn add_sidecar(
+    node: &impl NodeHost,
+    asset: AssetId,
+    sidecar: Sidecar,
+) -> Result<(), Failure> {
     let host = OneTrack(node);
     let new = NewTrack::begin(&host, asset, None).await?;
     let writing = async {
         let track = sidecar_track(&new.asset, &sidecar)?;
-        let whole =
-            ChunkedSegment { start_us: 0, duration_us: 0, chunks: new.writer.chunks(sidecar.data), memory: None };
+        let whole = ChunkedSegment {
+            start_us: 0,
+            duration_us: 0,
+            chunks: new.writer.chunks(sidecar.data),
+            memory: None,
+        };
         new.writer.write(track, stream::iter([whole]), |_, _| {}).await
     };
     let committed = new.commit(writing).await;

@@ -46,14 +46,18 @@ async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
     let renditions = {
         let state = node.local_state();
         let view = state.view();
-        let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
+        let asset = view
+            .asset(id)?
+            .filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
         let Some(asset) = asset else { return Ok(true) };
-        let is_trashed = view.videos_of(id, PAGE_ITEMS_MAX)?.iter().all(|video| video.trashed.is_some());
+        let is_trashed =
+            view.videos_of(id, PAGE_ITEMS_MAX)?.iter().all(|video| video.trashed.is_some());
         if is_trashed || !asset.is_finished() || !view.upgrade()?.has_track_changes() {
             return Ok(false);
         }
         let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
-        let wanted = asset.options.renditions.iter().filter_map(|name| Rendition::from_name(name)).collect();
+        let wanted =
+            asset.options.renditions.iter().filter_map(|name| Rendition::from_name(name)).collect();
         missing_renditions(&presentation, wanted)
     };
     if renditions.is_empty() {
@@ -71,5 +75,9 @@ async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
     {
         node.sleep(IDLE_PAUSE).await;
     }
-    Ok(node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: true }).await?.into_result().is_ok())
+    Ok(node
+        .propose(Command::EncodeRequest { asset: id, renditions, is_automatic: true })
+        .await?
+        .into_result()
+        .is_ok())
 }

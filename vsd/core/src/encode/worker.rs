@@ -73,7 +73,11 @@ pub trait Encoder: Sync {
     ) -> impl Future<Output = Result<Self::Process, Failure>> + Send;
 }
 
-pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_failure: impl Fn(JobId, &Failure) + Send) {
+pub async fn keep_encoding(
+    node: &impl NodeHost,
+    encoder: &impl Encoder,
+    on_failure: impl Fn(JobId, &Failure) + Send,
+) {
     let (host, mut failures) = (OneTrack(node), BTreeMap::new());
     loop {
         node.sleep(POLL_INTERVAL).await;
@@ -85,7 +89,9 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
         };
         let Ok(new) = NewTrack::begin(&host, asset, Some(job.id)).await else { continue };
         let attempts = failures.remove(&job.id).unwrap_or(0) + 1;
-        let Err(failure) = new.commit(Box::pin(encode(&new, &job, encoder, version))).await else { continue };
+        let Err(failure) = new.commit(Box::pin(encode(&new, &job, encoder, version))).await else {
+            continue;
+        };
         if failure.code == ErrorCode::Fenced {
             new.abort(None).await;
             continue;
@@ -104,18 +110,18 @@ pub async fn keep_encoding(node: &impl NodeHost, encoder: &impl Encoder, on_fail
 fn next_job(node: &impl NodeHost) -> Option<(AssetId, JobRecord)> {
     let state = node.local_state();
     let layout = node.layouts().current(&state.view()).ok()??;
-    if node
-        .cluster_view()
-        .nodes
-        .iter()
-        .any(|other| layout.contains(other.id) && other.state.is_up() && other.used_percent() >= DISK_PERCENT_MAX)
-    {
+    if node.cluster_view().nodes.iter().any(|other| {
+        layout.contains(other.id) && other.state.is_up() && other.used_percent() >= DISK_PERCENT_MAX
+    }) {
         return None;
     }
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).ok()?.into_iter();
     let open = jobs.filter(|job| job.kind == JobKind::Encode && !job.state.is_over());
     open.filter_map(|job| Some((job.asset?, job))).find(|(asset, job)| {
-        would_accept(&state.view(), Command::TrackBegin { asset: *asset, node: node.node_id(), job: Some(job.id) })
+        would_accept(
+            &state.view(),
+            Command::TrackBegin { asset: *asset, node: node.node_id(), job: Some(job.id) },
+        )
     })
 }
 
@@ -126,13 +132,14 @@ async fn encode<N: NodeHost>(
     encoder: &impl Encoder,
     version: FfmpegVersion,
 ) -> Result<Track, Failure> {
-    let presentation =
-        Presentation::load(&new.writer.host.0.local_state().view(), &new.asset).map_err(Unavailable::from)?;
-    let presentation = presentation.ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))?;
+    let presentation = Presentation::load(&new.writer.host.0.local_state().view(), &new.asset)
+        .map_err(Unavailable::from)?;
+    let presentation = presentation
+        .ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))?;
     let mut next = None;
     for rendition in job.renditions.iter().filter_map(|name| Rendition::from_name(name)) {
-        let source =
-            source_of(&presentation, &rendition).ok_or_else(|| invalid(format!("{rendition} has no source")))?;
+        let source = source_of(&presentation, &rendition)
+            .ok_or_else(|| invalid(format!("{rendition} has no source")))?;
         new.bytes_total.fetch_add(source.track.bytes, Relaxed);
         if presentation.stream(&rendition.to_string()).is_some() {
             new.bytes_done.fetch_add(source.track.bytes, Relaxed);
@@ -143,20 +150,27 @@ async fn encode<N: NodeHost>(
     let (rendition, source) = next.ok_or_else(|| invalid("the job names no known rendition"))?;
     let (track, args) = plan(&rendition, source, version);
 
-    let ((input, read), (init, has_init), (segments, cut)) = (mpsc::channel(0), oneshot::channel(), mpsc::channel(0));
+    let ((input, read), (init, has_init), (segments, cut)) =
+        (mpsc::channel(0), oneshot::channel(), mpsc::channel(0));
     let mut process = encoder.start("-copyts -f mp4", read, &args).await?;
     let writing = async {
         let init = has_init.await.map_err(invalid)?;
         new.writer.write(Track { init, ..track }, cut, |_, _| {}).await
     };
-    let ended =
-        try_join3(feed(new, &source.track, input), cut_output(new, &mut process, init, segments), writing).await;
+    let ended = try_join3(
+        feed(new, &source.track, input),
+        cut_output(new, &mut process, init, segments),
+        writing,
+    )
+    .await;
     process.kill().await;
     let (is_fed, index, track) = ended?;
     if !is_fed {
         return Err(invalid("ffmpeg stopped before the end of the track"));
     }
-    for command in index_commands(new.asset.id, &[MadeTrack { stream: 0, track: track.clone(), index }]) {
+    for command in
+        index_commands(new.asset.id, &[MadeTrack { stream: 0, track: track.clone(), index }])
+    {
         new.propose(command).await?;
     }
     Ok(track)
@@ -177,7 +191,11 @@ async fn feed<N: NodeHost>(
         for Segment { chunks, .. } in stored.part.segments.clone() {
             for chunk in chunks {
                 slices.extend(retimer.push(stored.read(node, &head, &chunk).await?));
-                if input.send_all(&mut stream::iter(std::mem::take(&mut slices)).map(Ok)).await.is_err() {
+                if input
+                    .send_all(&mut stream::iter(std::mem::take(&mut slices)).map(Ok))
+                    .await
+                    .is_err()
+                {
                     return Ok(false);
                 }
                 new.bytes_done.fetch_add(chunk.bytes.into(), Relaxed);

@@ -59,12 +59,18 @@ impl GcFence {
 
     /// Starts the deletes whose decisions are still valid, and returns which those are.
     pub fn begin_deletes(&mut self, decisions: &[DeleteDecision]) -> (DeleteBatchId, Vec<bool>) {
-        let is_void = |heard: &u64, decision: &DeleteDecision| *heard > decision.index && !injected!(GcIgnoresIndex);
+        let is_void = |heard: &u64, decision: &DeleteDecision| {
+            *heard > decision.index && !injected!(GcIgnoresIndex)
+        };
         let holds = |decision: &DeleteDecision| {
             self.sender_index.get(&decision.asset).is_some_and(|heard| !is_void(heard, decision))
         };
         let hold: Vec<_> = decisions.iter().map(holds).collect();
-        let assets = decisions.iter().zip(&hold).filter(|(_, holds)| **holds).map(|(decision, _)| decision.asset);
+        let assets = decisions
+            .iter()
+            .zip(&hold)
+            .filter(|(_, holds)| **holds)
+            .map(|(decision, _)| decision.asset);
         let batch = DeleteBatchId(self.next_batch);
         self.next_batch += 1;
         self.in_hand.insert(batch, assets.collect());
@@ -79,7 +85,11 @@ impl GcFence {
     /// Deletes of the asset that are in flight.
     #[must_use]
     pub fn in_flight(&self, asset: AssetId) -> BTreeSet<DeleteBatchId> {
-        self.in_hand.iter().filter(|(_, assets)| assets.contains(&asset)).map(|(batch, _)| *batch).collect()
+        self.in_hand
+            .iter()
+            .filter(|(_, assets)| assets.contains(&asset))
+            .map(|(batch, _)| *batch)
+            .collect()
     }
 
     #[must_use]

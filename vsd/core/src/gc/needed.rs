@@ -57,9 +57,13 @@ impl<'a> NodeRetention<'a> {
             let from = layouts.last().map_or(Epoch(0), |layout| layout.epoch.next());
             let page = view.layouts_since(from, PAGE_ITEMS_MAX)?;
             if page.is_empty() {
-                let previous_ids = view.node(node)?.map(|node| node.previous_ids).unwrap_or_default();
-                let last_before = layouts.iter().rfind(|layout| previous_ids.iter().any(|id| layout.contains(*id)));
-                let epoch_min = last_before.map_or(epoch_min, |layout| layout.epoch.next().max(epoch_min));
+                let previous_ids =
+                    view.node(node)?.map(|node| node.previous_ids).unwrap_or_default();
+                let last_before = layouts
+                    .iter()
+                    .rfind(|layout| previous_ids.iter().any(|id| layout.contains(*id)));
+                let epoch_min =
+                    last_before.map_or(epoch_min, |layout| layout.epoch.next().max(epoch_min));
                 return Ok(Self { view, node, layouts, epoch_min });
             }
             layouts.extend(page);
@@ -73,12 +77,16 @@ impl<'a> NodeRetention<'a> {
             return Ok(match self.view.asset_id_state(id)? {
                 AssetIdState::Dead => desired_of_dead_asset(),
                 AssetIdState::Unallocated => NeededChunks::Unallocated,
-                AssetIdState::Open | AssetIdState::Live | AssetIdState::Unknown => NeededChunks::All,
+                AssetIdState::Open | AssetIdState::Live | AssetIdState::Unknown => {
+                    NeededChunks::All
+                }
             });
         };
         match asset.state {
             AssetState::Dead => Ok(desired_of_dead_asset()),
-            AssetState::Live if self.has_exact_list(&asset) => self.exact_list(&asset).map(NeededChunks::Only),
+            AssetState::Live if self.has_exact_list(&asset) => {
+                self.exact_list(&asset).map(NeededChunks::Only)
+            }
             AssetState::Open | AssetState::Live => Ok(NeededChunks::All),
         }
     }
@@ -91,13 +99,16 @@ impl<'a> NodeRetention<'a> {
     }
 
     fn exact_list(&self, asset: &AssetRecord) -> Result<BTreeSet<ChunkHash>, TableError> {
-        let placement = self.layouts.iter().skip_while(|layout| layout.epoch < asset.placement_epoch);
+        let placement =
+            self.layouts.iter().skip_while(|layout| layout.epoch < asset.placement_epoch);
         let placement: Vec<_> = placement.filter(|layout| layout.contains(self.node)).collect();
         let mut needed = BTreeSet::new();
         for part in self.view.parts_of(asset) {
             for group in part?.groups(asset.id, asset.scheme) {
                 let places = placement.iter().flat_map(|layout| group.replica_locations(layout));
-                needed.extend(places.filter(|(node, _)| *node == self.node).map(|(_, chunk)| chunk.hash));
+                needed.extend(
+                    places.filter(|(node, _)| *node == self.node).map(|(_, chunk)| chunk.hash),
+                );
             }
         }
         if asset.has_misplaced_replicas() {
@@ -106,13 +117,19 @@ impl<'a> NodeRetention<'a> {
         Ok(needed)
     }
 
-    fn add_handoffs(&self, asset: AssetId, needed: &mut BTreeSet<ChunkHash>) -> Result<(), TableError> {
+    fn add_handoffs(
+        &self,
+        asset: AssetId,
+        needed: &mut BTreeSet<ChunkHash>,
+    ) -> Result<(), TableError> {
         let mut after = None;
         loop {
             let page = self.view.misplaced_replicas(asset, after.as_ref(), PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { return Ok(()) };
             after = Some(*last);
-            needed.extend(page.iter().filter(|row| row.handoff == Some(self.node)).map(|row| row.chunk));
+            needed.extend(
+                page.iter().filter(|row| row.handoff == Some(self.node)).map(|row| row.chunk),
+            );
         }
     }
 }

@@ -115,8 +115,10 @@ impl GcPlanner {
         let elapsed = now.saturating_sub(self.since);
         match &self.phase {
             Phase::Idle => {
-                let idle_delay =
-                    IDLE_DELAY_MIN.min(delay).max(self.active_time * IDLE_DELAY_FACTOR).min(IDLE_DELAY_MAX);
+                let idle_delay = IDLE_DELAY_MIN
+                    .min(delay)
+                    .max(self.active_time * IDLE_DELAY_FACTOR)
+                    .min(IDLE_DELAY_MAX);
                 if elapsed < idle_delay {
                     return GcStep::Wait(idle_delay - elapsed);
                 }
@@ -131,7 +133,9 @@ impl GcPlanner {
             _ => {}
         }
         match &self.phase {
-            Phase::Query { slice } => GcStep::QueryMetadata { assets: slice.keys().copied().collect() },
+            Phase::Query { slice } => {
+                GcStep::QueryMetadata { assets: slice.keys().copied().collect() }
+            }
             Phase::Recheck => GcStep::QueryMetadata { assets: self.tracked_assets() },
             Phase::Delete { decided_at } => {
                 let decided_at = *decided_at;
@@ -226,7 +230,13 @@ impl GcPlanner {
     }
 
     /// Keeps in `hashes` what can be deleted.
-    fn retain_garbage(&mut self, asset: AssetId, hashes: &mut Vec<ChunkHash>, desired: &NeededChunks, now: Duration) {
+    fn retain_garbage(
+        &mut self,
+        asset: AssetId,
+        hashes: &mut Vec<ChunkHash>,
+        desired: &NeededChunks,
+        now: Duration,
+    ) {
         if *desired != NeededChunks::Unallocated {
             self.never_allocated.remove(&asset);
         }

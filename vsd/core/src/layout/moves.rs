@@ -44,7 +44,12 @@ pub struct LayoutDiff {
 impl LayoutDiff {
     /// Adds groups of one asset that moves from the layout `from` to `to`. A node stores a chunk of several groups
     /// once, so a part of a manifest has to be added in one call.
-    pub fn add<'a>(&mut self, from: &Layout, to: &Layout, groups: impl IntoIterator<Item = &'a ChunkGroup>) {
+    pub fn add<'a>(
+        &mut self,
+        from: &Layout,
+        to: &Layout,
+        groups: impl IntoIterator<Item = &'a ChunkGroup>,
+    ) {
         let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
         for group in groups {
             add_placements(&mut before, group, from);
@@ -73,14 +78,26 @@ impl LayoutDiff {
     #[must_use]
     pub fn forecast(&self, usage: &BTreeMap<NodeId, DiskUsage>) -> Vec<NodeForecast> {
         let known: BTreeSet<_> = self.nodes.keys().copied().collect();
-        let outlook = |node: NodeId| NodeForecast { node, shift: self.nodes[&node], usage: usage.get(&node).copied() };
+        let outlook = |node: NodeId| NodeForecast {
+            node,
+            shift: self.nodes[&node],
+            usage: usage.get(&node).copied(),
+        };
         known.into_iter().map(outlook).collect()
     }
 }
 
 /// Chunks by node, with their lengths.
-fn add_placements(copies: &mut BTreeMap<(NodeId, ChunkHash), u64>, group: &ChunkGroup, layout: &Layout) {
-    copies.extend(group.replica_locations(layout).map(|(node, chunk)| ((node, chunk.hash), chunk.bytes.into())));
+fn add_placements(
+    copies: &mut BTreeMap<(NodeId, ChunkHash), u64>,
+    group: &ChunkGroup,
+    layout: &Layout,
+) {
+    copies.extend(
+        group
+            .replica_locations(layout)
+            .map(|(node, chunk)| ((node, chunk.hash), chunk.bytes.into())),
+    );
 }
 
 /// Whether a node has space for what moves to it.
@@ -107,7 +124,11 @@ impl NodeForecast {
     #[must_use]
     pub fn check_space(&self) -> SpaceCheck {
         let Some(usage) = self.usage else {
-            return if self.shift.incoming.bytes == 0 { SpaceCheck::Fits } else { SpaceCheck::Unknown };
+            return if self.shift.incoming.bytes == 0 {
+                SpaceCheck::Fits
+            } else {
+                SpaceCheck::Unknown
+            };
         };
         let peak_bytes = usage.used_bytes.saturating_add(self.shift.incoming.bytes);
         let fits = |bytes: u64| bytes <= usage.limit_bytes();
@@ -121,7 +142,9 @@ impl NodeForecast {
     #[must_use]
     pub fn bytes_after(&self) -> u64 {
         let used_bytes = self.usage.unwrap_or_default().used_bytes;
-        used_bytes.saturating_add(self.shift.incoming.bytes).saturating_sub(self.shift.outgoing.bytes)
+        used_bytes
+            .saturating_add(self.shift.incoming.bytes)
+            .saturating_sub(self.shift.outgoing.bytes)
     }
 }
 
@@ -129,12 +152,17 @@ impl fmt::Display for NodeForecast {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (node, NodeTransfer { incoming, outgoing }) = (self.node, self.shift);
         let usage = self.usage.unwrap_or_default();
-        let percent = |bytes: u64| (u128::from(bytes) * 100).checked_div(usage.total_bytes.into()).unwrap_or_default();
+        let percent = |bytes: u64| {
+            (u128::from(bytes) * 100).checked_div(usage.total_bytes.into()).unwrap_or_default()
+        };
         match self.check_space() {
             SpaceCheck::Fits => write!(f, "{node} has room for {}", human_bytes(incoming.bytes)),
             SpaceCheck::FitsAfterDeletes => {
                 let (comes, goes) = (human_bytes(incoming.bytes), human_bytes(outgoing.bytes));
-                write!(f, "{node} has room for {comes} only after the {goes} that move away are deleted")
+                write!(
+                    f,
+                    "{node} has room for {comes} only after the {goes} that move away are deleted"
+                )
             }
             SpaceCheck::Unknown => {
                 write!(
@@ -145,7 +173,12 @@ impl fmt::Display for NodeForecast {
             }
             SpaceCheck::TooFull => {
                 let (after, total) = (self.bytes_after(), human_bytes(usage.total_bytes));
-                write!(f, "{node} would be {} % full: {} of {total}", percent(after), human_bytes(after))?;
+                write!(
+                    f,
+                    "{node} would be {} % full: {} of {total}",
+                    percent(after),
+                    human_bytes(after)
+                )?;
                 write!(f, " (limit {} %)", usage.limit_percent())
             }
         }

@@ -72,7 +72,13 @@ pub struct LayoutPlanner {
 impl LayoutPlanner {
     #[must_use]
     pub fn new(timing: Timing) -> Self {
-        Self { timing, pending_nodes: None, unusable_since: HashMap::new(), idle: IdleTracker::default(), widths: None }
+        Self {
+            timing,
+            pending_nodes: None,
+            unusable_since: HashMap::new(),
+            idle: IdleTracker::default(),
+            widths: None,
+        }
     }
 
     /// The next layout, if a change is due. `found` lists nodes without space for what is placed on them.
@@ -95,7 +101,8 @@ impl LayoutPlanner {
         let drop_delay = Duration::from_millis(view.setting(SettingName::DropDelay)?);
         let gc_time = drop_delay * 2 + self.timing.gc_allowance;
         let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, gc_time, now);
-        let widths = if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
+        let widths =
+            if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
         let usage = records.iter().filter_map(|node| Some((node.id, observe(node.id).usage?)));
         let mut usage: BTreeMap<_, _> = usage.collect();
         for (node, placed_bytes) in &found.nodes {
@@ -111,7 +118,11 @@ impl LayoutPlanner {
             self.pending_nodes = None;
             return Ok(None);
         }
-        let since = self.pending_nodes.as_ref().filter(|(pending, _)| *pending == desired).map(|(_, since)| *since);
+        let since = self
+            .pending_nodes
+            .as_ref()
+            .filter(|(pending, _)| *pending == desired)
+            .map(|(_, since)| *since);
         let Some(since) = since else {
             self.pending_nodes = Some((desired, now));
             return Ok(None);
@@ -141,10 +152,13 @@ impl LayoutPlanner {
         let ready: BTreeSet<_> = sound.map(|dir| dir.node).collect();
         let mut desired = Vec::new();
         for record in records.iter().filter(|record| record.has_role(Role::Storage)) {
-            let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } = observe(record.id);
+            let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } =
+                observe(record.id);
             let is_ready = ready.contains(&record.id);
             let gone_for = match (is_ready, liveness) {
-                (false, _) => now.saturating_sub(*self.unusable_since.entry(record.id).or_insert(now)),
+                (false, _) => {
+                    now.saturating_sub(*self.unusable_since.entry(record.id).or_insert(now))
+                }
                 (true, NodeState::Down) => Duration::from_millis(down_ms),
                 (true, _) => Duration::ZERO,
             };
@@ -159,9 +173,16 @@ impl LayoutPlanner {
         Ok(desired)
     }
 
-    fn widths(&mut self, view: &View<'_>, room: usize, now: Duration) -> Result<BTreeMap<usize, u64>, TableError> {
+    fn widths(
+        &mut self,
+        view: &View<'_>,
+        room: usize,
+        now: Duration,
+    ) -> Result<BTreeMap<usize, u64>, TableError> {
         let ttl = self.timing.scheme_bytes_ttl;
-        if let Some((widths, _)) = self.widths.as_ref().filter(|(_, at)| now.saturating_sub(*at) < ttl) {
+        if let Some((widths, _)) =
+            self.widths.as_ref().filter(|(_, at)| now.saturating_sub(*at) < ttl)
+        {
             return Ok(widths.clone());
         }
         let widths = bytes_by_scheme_width(view, room)?;
@@ -171,7 +192,11 @@ impl LayoutPlanner {
 }
 
 /// The full nodes, with the layouts that still place chunks there.
-fn full_nodes(view: &View<'_>, layouts: &LayoutCache, found: &FullNodeReport) -> Result<FullNodes, TableError> {
+fn full_nodes(
+    view: &View<'_>,
+    layouts: &LayoutCache,
+    found: &FullNodeReport,
+) -> Result<FullNodes, TableError> {
     if found.nodes.is_empty() {
         return Ok(FullNodes::default());
     }
@@ -194,7 +219,8 @@ pub fn reusable_layout(
 ) -> Result<Option<Layout>, TableError> {
     let kept = layouts.in_use(view)?;
     let has_these = |layout: &&Layout| {
-        layout.nodes.len() == desired.len() && desired.iter().all(|node| layout.nodes.contains(node))
+        layout.nodes.len() == desired.len()
+            && desired.iter().all(|node| layout.nodes.contains(node))
     };
     let mut same = kept.iter().rev().find(has_these).cloned();
     if let Some(layout) = &mut same {
@@ -217,7 +243,10 @@ pub fn layout_node(record: &NodeRecord) -> LayoutNode {
 ///
 /// # Errors
 /// When the tables cannot be read.
-pub fn bytes_by_scheme_width(view: &View<'_>, room: usize) -> Result<BTreeMap<usize, u64>, TableError> {
+pub fn bytes_by_scheme_width(
+    view: &View<'_>,
+    room: usize,
+) -> Result<BTreeMap<usize, u64>, TableError> {
     let (mut widths, mut after) = (BTreeMap::new(), None);
     loop {
         let page = view.assets(after, PAGE_ITEMS_MAX)?;

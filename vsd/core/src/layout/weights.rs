@@ -56,10 +56,15 @@ pub struct ClusterDisks<'a> {
 
 /// The desired nodes with the weights for the next layout, which are at most the operator's.
 #[must_use]
-pub fn weights_by_fullness(current: &Layout, desired: &[LayoutNode], disks: &ClusterDisks<'_>) -> Vec<LayoutNode> {
+pub fn weights_by_fullness(
+    current: &Layout,
+    desired: &[LayoutNode],
+    disks: &ClusterDisks<'_>,
+) -> Vec<LayoutNode> {
     let fill = |node: &LayoutNode| disks.usage.get(&node.id).and_then(|usage| usage.fill_ppm());
     let restored: Vec<_> = desired.iter().map(|node| restored(current, node, fill(node))).collect();
-    let is_as_now = restored.len() == current.nodes.len() && restored.iter().all(|node| current.nodes.contains(node));
+    let is_as_now = restored.len() == current.nodes.len()
+        && restored.iter().all(|node| current.nodes.contains(node));
     if !is_as_now || !disks.is_settled {
         return restored;
     }
@@ -67,7 +72,13 @@ pub fn weights_by_fullness(current: &Layout, desired: &[LayoutNode], disks: &Clu
     let chosen: Vec<_> = desired.iter().map(|node| node.weight_milli).collect();
     let weights = model.lowered(model.raised(&model.weights, &chosen));
     let weighed = restored.iter().zip(weights);
-    weighed.map(|(node, weight)| if accepts_chunks(node) { with_weight(node, weight) } else { node.clone() }).collect()
+    weighed
+        .map(
+            |(node, weight)| {
+                if accepts_chunks(node) { with_weight(node, weight) } else { node.clone() }
+            },
+        )
+        .collect()
 }
 
 fn accepts_chunks(node: &LayoutNode) -> bool {
@@ -80,7 +91,9 @@ fn with_weight(node: &LayoutNode, weight_milli: u32) -> LayoutNode {
 
 /// The node with its current weight, or the operator's if that is lower or the disks have space for it.
 fn restored(current: &Layout, desired: &LayoutNode, fill: Option<u64>) -> LayoutNode {
-    let Some(now) = current.nodes.iter().find(|node| node.id == desired.id) else { return desired.clone() };
+    let Some(now) = current.nodes.iter().find(|node| node.id == desired.id) else {
+        return desired.clone();
+    };
     let (present, chosen) = (u64::from(now.weight_milli), u64::from(desired.weight_milli));
     let bears = |fill: u64| fill.saturating_mul(chosen) < TARGET_PPM * present;
     if chosen <= present || (accepts_chunks(desired) && fill.is_some_and(bears)) {
@@ -107,10 +120,13 @@ struct FillModel<'a> {
 impl<'a> FillModel<'a> {
     /// None when no disk usage is known, or nothing is stored.
     fn of(nodes: &[LayoutNode], disks: &ClusterDisks<'a>) -> Option<Self> {
-        let usage: Vec<_> =
-            nodes.iter().map(|node| disks.usage.get(&node.id).filter(|_| accepts_chunks(node))).collect();
-        let sum =
-            |of: fn(&DiskUsage) -> u64| usage.iter().flatten().fold(0, |sum: u64, usage| sum.saturating_add(of(usage)));
+        let usage: Vec<_> = nodes
+            .iter()
+            .map(|node| disks.usage.get(&node.id).filter(|_| accepts_chunks(node)))
+            .collect();
+        let sum = |of: fn(&DiskUsage) -> u64| {
+            usage.iter().flatten().fold(0, |sum: u64, usage| sum.saturating_add(of(usage)))
+        };
         let whole = DiskUsage {
             used_bytes: sum(|usage| usage.used_bytes),
             total_bytes: sum(|usage| usage.total_bytes),
@@ -118,8 +134,10 @@ impl<'a> FillModel<'a> {
         };
         let mean = whole.fill_ppm()?;
         let aim = TARGET_PPM.max(mean);
-        let weights: Vec<_> =
-            nodes.iter().map(|node| if accepts_chunks(node) { node.weight_milli } else { 0 }).collect();
+        let weights: Vec<_> = nodes
+            .iter()
+            .map(|node| if accepts_chunks(node) { node.weight_milli } else { 0 })
+            .collect();
         let parts = expected_bytes(&weights, disks.widths);
         if parts.iter().all(|part| *part <= 0.0) {
             return None;
@@ -127,7 +145,8 @@ impl<'a> FillModel<'a> {
         let fills: Vec<_> = usage.into_iter().map(|usage| usage?.fill_ppm()).collect();
         let takers = weights.iter().filter(|weight| **weight > 0).count();
         let everywhere = expected_bytes(&weights, disks.widths.range(takers..));
-        let floor = |at: usize| fills[at].map_or(0.0, |fill| fill as f64 * everywhere[at] / parts[at]);
+        let floor =
+            |at: usize| fills[at].map_or(0.0, |fill| fill as f64 * everywhere[at] / parts[at]);
         Some(Self {
             floors: (0..weights.len()).map(floor).collect(),
             parts,
@@ -146,7 +165,9 @@ impl<'a> FillModel<'a> {
     )]
     fn fills_at(&self, weights: &[u32]) -> Vec<Option<u64>> {
         let then = expected_bytes(weights, self.widths);
-        let fill = |at: usize| self.fills[at].map(|fill| (fill as f64 * then[at] / self.parts[at]).max(1.0) as u64);
+        let fill = |at: usize| {
+            self.fills[at].map(|fill| (fill as f64 * then[at] / self.parts[at]).max(1.0) as u64)
+        };
         (0..weights.len()).map(fill).collect()
     }
 
@@ -162,20 +183,32 @@ impl<'a> FillModel<'a> {
         for _ in 0..ROUNDS_MAX {
             let fills = self.fills_at(&weights);
             let change = |at: usize| fills[at].and_then(|fill| self.change(at, TARGET_PPM, fill));
-            let borne = |at: usize, change: f64| round_weight_down(f64::from(weights[at]) * change).min(chosen[at]);
-            let raised = |at: usize| change(at).map_or(weights[at], |change| borne(at, change).max(weights[at]));
+            let borne = |at: usize, change: f64| {
+                round_weight_down(f64::from(weights[at]) * change).min(chosen[at])
+            };
+            let raised = |at: usize| {
+                change(at).map_or(weights[at], |change| borne(at, change).max(weights[at]))
+            };
             weights = (0..weights.len()).map(raised).collect();
         }
         let is_worth = |now: u32, then: u32| (then - now) >= now.div_ceil(RAISE_PARTS);
-        now.iter().zip(weights).map(|(now, then)| if is_worth(*now, then) { then } else { *now }).collect()
+        now.iter()
+            .zip(weights)
+            .map(|(now, then)| if is_worth(*now, then) { then } else { *now })
+            .collect()
     }
 
     /// Weights lowered for nodes that are too full, if that helps enough.
     fn lowered(&self, now: Vec<u32>) -> Vec<u32> {
         let excess = |weights: &[u32]| {
-            let over = self.fills_at(weights).into_iter().flatten().map(|fill| fill.saturating_sub(self.limit));
+            let over = self
+                .fills_at(weights)
+                .into_iter()
+                .flatten()
+                .map(|fill| fill.saturating_sub(self.limit));
             // two nodes a little too full are better than one far too full
-            over.map(|ppm| ppm.saturating_add(ppm.saturating_sub(FAR_PPM))).fold(0, u64::saturating_add)
+            over.map(|ppm| ppm.saturating_add(ppm.saturating_sub(FAR_PPM)))
+                .fold(0, u64::saturating_add)
         };
         let mut best = (excess(&now), now.clone());
         let enough = best.0.saturating_sub(RELIEF_MIN_PPM);
@@ -204,9 +237,14 @@ impl<'a> FillModel<'a> {
         let change = |at: usize| over(at).and_then(|fill| self.change(at, aim, fill));
         let desired = |at: usize| change(at).map(|change| f64::from(weights[at]) / all * change);
         let given: f64 = (0..weights.len()).filter_map(desired).sum();
-        let stays: f64 = (0..weights.len()).filter(|at| desired(*at).is_none()).map(|at| f64::from(weights[at])).sum();
+        let stays: f64 = (0..weights.len())
+            .filter(|at| desired(*at).is_none())
+            .map(|at| f64::from(weights[at]))
+            .sum();
         let lowered = |at: usize| {
-            desired(at).map_or(weights[at], |share| round_weight_down(share * stays / (1.0 - given)).min(weights[at]))
+            desired(at).map_or(weights[at], |share| {
+                round_weight_down(share * stays / (1.0 - given)).min(weights[at])
+            })
         };
         (0..weights.len()).map(lowered).collect()
     }
@@ -221,12 +259,18 @@ fn round_weight_down(exact: f64) -> u32 {
 }
 
 /// Bytes on each node of schemes of these widths.
-fn expected_bytes<'a>(weights: &[u32], widths: impl IntoIterator<Item = (&'a usize, &'a u64)>) -> Vec<f64> {
+fn expected_bytes<'a>(
+    weights: &[u32],
+    widths: impl IntoIterator<Item = (&'a usize, &'a u64)>,
+) -> Vec<f64> {
     let mut parts = vec![0.0; weights.len()];
     for (width, bytes) in widths {
         let shares = shares(weights, *width);
         let whole = shares.iter().sum::<f64>().max(1.0);
-        parts.iter_mut().zip(shares).for_each(|(part, share)| *part += *bytes as f64 * share / whole);
+        parts
+            .iter_mut()
+            .zip(shares)
+            .for_each(|(part, share)| *part += *bytes as f64 * share / whole);
     }
     parts
 }
@@ -275,13 +319,15 @@ impl IdleTracker {
         now: Duration,
     ) -> bool {
         let behind: Vec<_> = epochs.iter().copied().filter(|(used, _)| *used != epoch).collect();
-        let lacks = (!found.nodes.is_empty()).then(|| (found.nodes.keys().copied().collect(), found.written_bytes));
+        let lacks = (!found.nodes.is_empty())
+            .then(|| (found.nodes.keys().copied().collect(), found.written_bytes));
         if !behind.is_empty() && lacks.is_none() {
             self.0 = None;
             return false;
         }
         let observe = IdleSnapshot { epoch, behind, lacks };
-        let since = self.0.take().filter(|(before, _)| *before == observe).map_or(now, |(_, since)| since);
+        let since =
+            self.0.take().filter(|(before, _)| *before == observe).map_or(now, |(_, since)| since);
         self.0 = Some((observe, since));
         now.saturating_sub(since) >= gc_time
     }
@@ -299,10 +345,12 @@ mod calm_tests {
             nodes: BTreeMap::from([(NodeId(4), placed_bytes)]),
             written_bytes,
         };
-        let (none, level, behind) = (FullNodeReport::default(), [(Epoch(3), 9)], [(Epoch(2), 4), (Epoch(3), 5)]);
+        let (none, level, behind) =
+            (FullNodeReport::default(), [(Epoch(3), 9)], [(Epoch(2), 4), (Epoch(3), 5)]);
         let mut calm = IdleTracker::default();
-        let mut looks =
-            |epochs: &[(Epoch, u64)], found: &FullNodeReport, at| calm.update(Epoch(3), epochs, found, until, at);
+        let mut looks = |epochs: &[(Epoch, u64)], found: &FullNodeReport, at| {
+            calm.update(Epoch(3), epochs, found, until, at)
+        };
         assert!(!looks(&level, &none, second) && !looks(&level, &none, until));
         assert!(looks(&level, &none, until + second));
         assert!(
@@ -311,9 +359,18 @@ mod calm_tests {
         );
 
         let from = until * 3 + second;
-        assert!(!looks(&behind, &lack(70, 5), from) && !looks(&behind, &lack(90, 5), from + until - second));
-        assert!(looks(&behind, &lack(80, 5), from + until), "more may be placed there, as long as nothing is written");
+        assert!(
+            !looks(&behind, &lack(70, 5), from)
+                && !looks(&behind, &lack(90, 5), from + until - second)
+        );
+        assert!(
+            looks(&behind, &lack(80, 5), from + until),
+            "more may be placed there, as long as nothing is written"
+        );
         assert!(!looks(&behind, &lack(60, 6), from + until + second), "something was");
-        assert!(!looks(&[(Epoch(2), 3), (Epoch(3), 6)], &lack(60, 6), from + until * 2), "one asset has moved");
+        assert!(
+            !looks(&[(Epoch(2), 3), (Epoch(3), 6)], &lack(60, 6), from + until * 2),
+            "one asset has moved"
+        );
     }
 }

@@ -56,7 +56,11 @@ pub(crate) struct CompactionScheduler {
 }
 
 impl CompactionScheduler {
-    pub(crate) fn new(config: CompactionConfig, mut checkpoint: CompactionCheckpoint, away_ms: u64) -> Self {
+    pub(crate) fn new(
+        config: CompactionConfig,
+        mut checkpoint: CompactionCheckpoint,
+        away_ms: u64,
+    ) -> Self {
         checkpoint.rest_ms = checkpoint.rest_ms.min(COMPACTION_COOLDOWN_MS).saturating_sub(away_ms);
         Self { config, checkpoint, ticked: Duration::ZERO, plan_at: Duration::ZERO, actions: 0 }
     }
@@ -86,7 +90,8 @@ impl CompactionScheduler {
     }
 
     pub(crate) fn tick(&mut self, now: Duration) {
-        self.checkpoint.rest_ms = self.checkpoint.rest_ms.saturating_sub(passed_ms(&mut self.ticked, now));
+        self.checkpoint.rest_ms =
+            self.checkpoint.rest_ms.saturating_sub(passed_ms(&mut self.ticked, now));
     }
 
     /// How long until superblocks are checked again; `None` while compaction may not start.
@@ -138,15 +143,23 @@ impl CompactionScheduler {
     }
 
     /// Returns whether that changed anything. `garbage_percent` is for a start.
-    pub(crate) fn apply(&mut self, action: MaintenanceAction, garbage_percent: Option<u8>, wall_ms: u64) -> bool {
+    pub(crate) fn apply(
+        &mut self,
+        action: MaintenanceAction,
+        garbage_percent: Option<u8>,
+        wall_ms: u64,
+    ) -> bool {
         let was = self.checkpoint.clone();
         self.actions += 1;
         match action {
             MaintenanceAction::Start => {
-                (self.checkpoint.paused, self.checkpoint.rest_ms, self.plan_at) = (false, 0, Duration::ZERO);
+                (self.checkpoint.paused, self.checkpoint.rest_ms, self.plan_at) =
+                    (false, 0, Duration::ZERO);
                 let percent = garbage_percent.unwrap_or(self.config.garbage_percent);
-                self.checkpoint.run.get_or_insert_with(|| CompactionReport::new(wall_ms, percent)).garbage_percent =
-                    percent;
+                self.checkpoint
+                    .run
+                    .get_or_insert_with(|| CompactionReport::new(wall_ms, percent))
+                    .garbage_percent = percent;
             }
             MaintenanceAction::Pause => self.checkpoint.paused = true,
             MaintenanceAction::Resume => self.checkpoint.paused = false,
@@ -167,7 +180,8 @@ impl CompactionScheduler {
 
     fn end(&mut self, wall_ms: u64, whole: bool) {
         if let Some(run) = self.checkpoint.run.take() {
-            self.checkpoint.last = Some(CompactionReport { ended_at_ms: wall_ms, is_complete: whole, ..run });
+            self.checkpoint.last =
+                Some(CompactionReport { ended_at_ms: wall_ms, is_complete: whole, ..run });
         }
     }
 }
@@ -205,10 +219,16 @@ mod tests {
         compact.begin_run(2);
         compact.moved(10);
         compact.retired(30);
-        assert_eq!((compact.state(), compact.plan_in(at(60))), (RunState::Running, Some(Duration::ZERO)));
+        assert_eq!(
+            (compact.state(), compact.plan_in(at(60))),
+            (RunState::Running, Some(Duration::ZERO))
+        );
         compact.end_run(at(61), 3);
         let last = compact.last().expect("a run has ended");
-        assert_eq!((last.superblocks, last.moved_bytes, last.freed_bytes, last.is_complete), (1, 10, 30, true));
+        assert_eq!(
+            (last.superblocks, last.moved_bytes, last.freed_bytes, last.is_complete),
+            (1, 10, 30, true)
+        );
     }
 
     #[test]
@@ -222,12 +242,18 @@ mod tests {
         assert_eq!((compact.state(), compact.plan_in(at(0))), (RunState::Paused, None));
         assert!(compact.apply(MaintenanceAction::Resume, None, 4));
         assert_eq!((compact.state(), compact.garbage_percent()), (RunState::Running, 5));
-        assert!(compact.apply(MaintenanceAction::Stop, None, 5) && !compact.apply(MaintenanceAction::Stop, None, 6));
+        assert!(
+            compact.apply(MaintenanceAction::Stop, None, 5)
+                && !compact.apply(MaintenanceAction::Stop, None, 6)
+        );
         assert_eq!((compact.state(), compact.plan_in(at(0))), (RunState::Stopped, Some(at(3600))));
         compact.tick(at(3599));
         let mut compact = CompactionScheduler::new(TERMS, compact.checkpoint().clone(), 0);
         assert_eq!(compact.plan_in(at(0)), Some(at(1)));
         compact.tick(at(1));
-        assert_eq!((compact.state(), compact.plan_in(at(1))), (RunState::Idle, Some(Duration::ZERO)));
+        assert_eq!(
+            (compact.state(), compact.plan_in(at(1))),
+            (RunState::Idle, Some(Duration::ZERO))
+        );
     }
 }

@@ -18,7 +18,7 @@ pub use compact::{COMPACTION_COOLDOWN_MS, CompactionConfig, CompactionReport};
 pub use job::{MaintenanceAction, RunState};
 pub use scrub::{ChunkCursor, SCRUB_DEADLINE_MS, ScrubConfig, ScrubReport};
 pub use state::{
-    BURST_BYTES, COMPACTION_BATCH_BYTES, CompactionStatus, MaintenanceCheckpoint, MaintenanceConfig, MaintenanceState,
-    ScrubCounters, ScrubStatus,
+    BURST_BYTES, COMPACTION_BATCH_BYTES, CompactionStatus, MaintenanceCheckpoint,
+    MaintenanceConfig, MaintenanceState, ScrubCounters, ScrubStatus,
 };
 pub use worker::{MaintenanceEvent, MaintenanceHost, blocked_superblocks, run_maintenance};

@@ -26,7 +26,8 @@ impl RecheckSchedule {
         }
         if listed > self.listed {
             let soon = now + RECHECK_DELAY_MIN;
-            (self.every, self.next) = (RECHECK_DELAY_MIN, Some(self.next.map_or(soon, |next| next.min(soon))));
+            (self.every, self.next) =
+                (RECHECK_DELAY_MIN, Some(self.next.map_or(soon, |next| next.min(soon))));
         }
         self.listed = listed;
         Some(self.next?.saturating_sub(now))
@@ -43,7 +44,11 @@ mod tests {
     use super::*;
 
     /// The seconds at which listed chunks are read again. The schedule is asked once a second.
-    fn read_at(schedule: &mut RecheckSchedule, seconds: std::ops::Range<u64>, listed: impl Fn(u64) -> u64) -> Vec<u64> {
+    fn read_at(
+        schedule: &mut RecheckSchedule,
+        seconds: std::ops::Range<u64>,
+        listed: impl Fn(u64) -> u64,
+    ) -> Vec<u64> {
         let is_due = |second: &u64| {
             let now = Duration::from_secs(*second);
             let is_due = schedule.wait(now, listed(*second)) == Some(Duration::ZERO);
@@ -60,14 +65,27 @@ mod tests {
         let mut schedule = RecheckSchedule::default();
         assert_eq!(read_at(&mut schedule, 0..100, |_| 0), Vec::<u64>::new());
         assert_eq!(read_at(&mut schedule, 100..200, |_| 3), [105, 110, 120, 140, 180]);
-        assert_eq!(read_at(&mut schedule, 200..300, |second| if second < 280 { 2 } else { 4 }), [260, 285, 290]);
+        assert_eq!(
+            read_at(&mut schedule, 200..300, |second| if second < 280 { 2 } else { 4 }),
+            [260, 285, 290]
+        );
         assert_eq!(read_at(&mut schedule, 300..305, |_| 0), Vec::<u64>::new());
-        assert_eq!(read_at(&mut schedule, 305..320, |_| 4), [310, 315], "all anew once nothing was listed");
+        assert_eq!(
+            read_at(&mut schedule, 305..320, |_| 4),
+            [310, 315],
+            "all anew once nothing was listed"
+        );
 
         let late = read_at(&mut schedule, 320..200_000, |_| 4);
         let rests: Vec<_> = late.windows(2).map(|two| two[1] - two[0]).collect();
-        assert!(rests.is_sorted() && rests.last() == Some(&RECHECK_DELAY_MAX.as_secs()), "{rests:?}");
+        assert!(
+            rests.is_sorted() && rests.last() == Some(&RECHECK_DELAY_MAX.as_secs()),
+            "{rests:?}"
+        );
         let burst = read_at(&mut schedule, 200_000..200_060, |second| 5 + second - 200_000);
-        assert!(burst.len() >= 10, "a list that grows and grows does not put off what is listed: {burst:?}");
+        assert!(
+            burst.len() >= 10,
+            "a list that grows and grows does not put off what is listed: {burst:?}"
+        );
     }
 }

@@ -55,7 +55,10 @@ impl FromStr for ChunkCursor {
 
     fn from_str(text: &str) -> Result<Self, InvalidId> {
         let (hash, asset) = text.split_once('.').ok_or(InvalidId)?;
-        Ok(Self(ChunkKey { hash: hash.parse::<Hash>().map_err(|_| InvalidId)?, asset: asset.parse::<AssetId>()? }))
+        Ok(Self(ChunkKey {
+            hash: hash.parse::<Hash>().map_err(|_| InvalidId)?,
+            asset: asset.parse::<AssetId>()?,
+        }))
     }
 }
 
@@ -159,7 +162,10 @@ impl ScrubScheduler {
     }
 
     fn age(&mut self, ms: u64) {
-        for since in [&mut self.checkpoint.since_began_ms, &mut self.checkpoint.since_whole_ms].into_iter().flatten() {
+        for since in [&mut self.checkpoint.since_began_ms, &mut self.checkpoint.since_whole_ms]
+            .into_iter()
+            .flatten()
+        {
             *since = since.saturating_add(ms);
         }
     }
@@ -178,7 +184,13 @@ impl ScrubScheduler {
         }
         let needed = ms_for(cost, self.config.bytes_per_s);
         let since_whole = self.checkpoint.since_whole_ms.unwrap_or(since_began);
-        Some(regular.min(SCRUB_TARGET_MS.saturating_sub(since_whole).saturating_sub(needed.saturating_add(needed / 4))))
+        Some(
+            regular.min(
+                SCRUB_TARGET_MS
+                    .saturating_sub(since_whole)
+                    .saturating_sub(needed.saturating_add(needed / 4)),
+            ),
+        )
     }
 
     pub(crate) fn begin(&mut self, wall_ms: u64) {
@@ -217,7 +229,8 @@ impl ScrubScheduler {
 
     fn close_pass(&mut self, wall_ms: u64, whole: bool) {
         if let Some(pass) = self.checkpoint.pass.take() {
-            self.checkpoint.last = Some(ScrubReport { ended_at_ms: wall_ms, is_complete: whole, ..pass.done });
+            self.checkpoint.last =
+                Some(ScrubReport { ended_at_ms: wall_ms, is_complete: whole, ..pass.done });
         }
     }
 
@@ -226,7 +239,10 @@ impl ScrubScheduler {
     #[must_use]
     pub(crate) fn bytes_per_s(&self, cost: u64) -> u64 {
         let Some(pass) = &self.checkpoint.pass else { return self.config.bytes_per_s };
-        let left_ms = pass.budget_ms.saturating_sub(self.checkpoint.since_began_ms.unwrap_or(0)).max(TIME_LEFT_MIN_MS);
+        let left_ms = pass
+            .budget_ms
+            .saturating_sub(self.checkpoint.since_began_ms.unwrap_or(0))
+            .max(TIME_LEFT_MIN_MS);
         let needed = u128::from(left(pass, cost)) * 1000 / u128::from(left_ms);
         self.config.bytes_per_s.max(u64::try_from(needed).unwrap_or(u64::MAX))
     }
@@ -260,7 +276,9 @@ impl ScrubScheduler {
 
     /// After a pause, a pass gets more time instead of a high rate.
     fn allow_catching_up(&mut self) {
-        if let (Some(pass), Some(since_began)) = (&mut self.checkpoint.pass, self.checkpoint.since_began_ms) {
+        if let (Some(pass), Some(since_began)) =
+            (&mut self.checkpoint.pass, self.checkpoint.since_began_ms)
+        {
             pass.budget_ms = pass.budget_ms.max(since_began.saturating_add(CATCH_UP_MS));
         }
     }
@@ -323,7 +341,10 @@ mod tests {
             }
             self.unspent += self.scrub.bytes_per_s(self.cost).saturating_mul(ms) / 1000;
             while self.scrub.state() == RunState::Running {
-                let next = self.scrub.position().map_or(0, |key| key.hash.leading_u64() / (u64::MAX / CHUNKS) + 1);
+                let next = self
+                    .scrub
+                    .position()
+                    .map_or(0, |key| key.hash.leading_u64() / (u64::MAX / CHUNKS) + 1);
                 if next == CHUNKS {
                     self.scrub.complete_pass(0);
                 } else if let Some(unspent) = self.unspent.checked_sub(self.cost / CHUNKS) {
@@ -339,7 +360,8 @@ mod tests {
 
         /// Restarts the process. By the wall clock it was away for `away_ms`.
         fn restart(&mut self, away_ms: u64) {
-            self.scrub = ScrubScheduler::new(self.scrub.config, self.scrub.checkpoint.clone(), away_ms);
+            self.scrub =
+                ScrubScheduler::new(self.scrub.config, self.scrub.checkpoint.clone(), away_ms);
             self.now = Duration::ZERO;
         }
     }
@@ -393,7 +415,8 @@ mod tests {
 
     #[test]
     fn rate_is_raised_only_if_too_low_for_thirty_days() {
-        let mut scrub = ScrubScheduler::new(config(14 * DAY_MS, 1_000_000), ScrubCheckpoint::default(), 0);
+        let mut scrub =
+            ScrubScheduler::new(config(14 * DAY_MS, 1_000_000), ScrubCheckpoint::default(), 0);
         scrub.begin(0);
         assert_eq!(scrub.bytes_per_s(1_000_000 * DAY_MS / 1000), 1_000_000);
         let raised = scrub.bytes_per_s(28 * 1_000_000 * DAY_MS / 1000);
@@ -402,17 +425,35 @@ mod tests {
 
     #[test]
     fn actions_change_the_run_state() {
-        let mut scrub = ScrubScheduler::new(config(14 * DAY_MS, 1_000), ScrubCheckpoint::default(), 0);
+        let mut scrub =
+            ScrubScheduler::new(config(14 * DAY_MS, 1_000), ScrubCheckpoint::default(), 0);
         assert_eq!((scrub.state(), scrub.due_in_ms(0)), (RunState::Idle, Some(0)));
-        assert!(scrub.apply(MaintenanceAction::Start, 5) && !scrub.apply(MaintenanceAction::Start, 6));
+        assert!(
+            scrub.apply(MaintenanceAction::Start, 5) && !scrub.apply(MaintenanceAction::Start, 6)
+        );
         scrub.looked_at(key(0), Some(7), true);
-        assert!(scrub.apply(MaintenanceAction::Pause, 7) && !scrub.apply(MaintenanceAction::Pause, 8));
+        assert!(
+            scrub.apply(MaintenanceAction::Pause, 7) && !scrub.apply(MaintenanceAction::Pause, 8)
+        );
         let mut scrub = ScrubScheduler::new(scrub.config, scrub.checkpoint.clone(), u64::MAX);
-        assert_eq!((scrub.state(), scrub.due_in_ms(0), scrub.position()), (RunState::Paused, None, Some(key(0))));
-        assert!(scrub.apply(MaintenanceAction::Resume, 9) && !scrub.apply(MaintenanceAction::Resume, 9));
-        assert_eq!(scrub.pass().map(|pass| (pass.chunks, pass.bytes, pass.damaged)), Some((1, 7, 1)));
-        assert!(scrub.apply(MaintenanceAction::Stop, 10) && !scrub.apply(MaintenanceAction::Stop, 11));
-        assert_eq!((scrub.state(), scrub.last().map(|last| last.is_complete)), (RunState::Stopped, Some(false)));
+        assert_eq!(
+            (scrub.state(), scrub.due_in_ms(0), scrub.position()),
+            (RunState::Paused, None, Some(key(0)))
+        );
+        assert!(
+            scrub.apply(MaintenanceAction::Resume, 9) && !scrub.apply(MaintenanceAction::Resume, 9)
+        );
+        assert_eq!(
+            scrub.pass().map(|pass| (pass.chunks, pass.bytes, pass.damaged)),
+            Some((1, 7, 1))
+        );
+        assert!(
+            scrub.apply(MaintenanceAction::Stop, 10) && !scrub.apply(MaintenanceAction::Stop, 11)
+        );
+        assert_eq!(
+            (scrub.state(), scrub.last().map(|last| last.is_complete)),
+            (RunState::Stopped, Some(false))
+        );
         assert!(scrub.apply(MaintenanceAction::Start, 12));
         scrub.complete_pass(13);
         let last = scrub.last().expect("a pass has ended");
@@ -427,6 +468,9 @@ mod tests {
     fn cursor_round_trips_through_text() {
         let position = ChunkCursor(key(9));
         assert_eq!(position.to_string().parse(), Ok(position));
-        assert!("x.1".parse::<ChunkCursor>().is_err() && format!("{}", key(9).hash).parse::<ChunkCursor>().is_err());
+        assert!(
+            "x.1".parse::<ChunkCursor>().is_err()
+                && format!("{}", key(9).hash).parse::<ChunkCursor>().is_err()
+        );
     }
 }

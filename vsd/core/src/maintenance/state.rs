@@ -78,9 +78,15 @@ impl MaintenanceCheckpoint {
         compact_terms: CompactionConfig,
     ) -> (ScrubScheduler, CompactionScheduler) {
         let checkpoint = checkpoint.filter(|checkpoint| checkpoint.format == FORMAT);
-        let away_ms = checkpoint.as_ref().map_or(0, |checkpoint| wall_ms.saturating_sub(checkpoint.saved_at_ms));
-        let (scrub, compact) = checkpoint.map(|checkpoint| (checkpoint.scrub, checkpoint.compact)).unwrap_or_default();
-        (ScrubScheduler::new(scrub_terms, scrub, away_ms), CompactionScheduler::new(compact_terms, compact, away_ms))
+        let away_ms = checkpoint
+            .as_ref()
+            .map_or(0, |checkpoint| wall_ms.saturating_sub(checkpoint.saved_at_ms));
+        let (scrub, compact) =
+            checkpoint.map(|checkpoint| (checkpoint.scrub, checkpoint.compact)).unwrap_or_default();
+        (
+            ScrubScheduler::new(scrub_terms, scrub, away_ms),
+            CompactionScheduler::new(compact_terms, compact, away_ms),
+        )
     }
 }
 
@@ -180,7 +186,8 @@ impl MaintenanceState {
         damaged: Vec<ChunkKey>,
         wall_ms: u64,
     ) -> Self {
-        let (scrub, compact) = MaintenanceCheckpoint::restore(checkpoint, wall_ms, config.scrub, config.compact);
+        let (scrub, compact) =
+            MaintenanceCheckpoint::restore(checkpoint, wall_ms, config.scrub, config.compact);
         Self {
             config,
             scrub,
@@ -201,7 +208,12 @@ impl MaintenanceState {
     }
 
     /// Returns whether that changed anything.
-    pub fn apply_scrub_action(&mut self, action: MaintenanceAction, now: Duration, wall_ms: u64) -> bool {
+    pub fn apply_scrub_action(
+        &mut self,
+        action: MaintenanceAction,
+        now: Duration,
+        wall_ms: u64,
+    ) -> bool {
         let changed = self.scrub.apply(action, wall_ms);
         if changed {
             self.scrub_meter.restart(now);
@@ -250,8 +262,10 @@ impl MaintenanceState {
 
     /// Superblocks that stay because of chunks that are still in them.
     pub fn still_blocked(&self, is_in: impl Fn(&ChunkKey, u32) -> bool) -> BTreeSet<u32> {
-        let still =
-            self.blocked_superblocks.iter().filter(|(number, keys)| keys.iter().any(|key| is_in(key, **number)));
+        let still = self
+            .blocked_superblocks
+            .iter()
+            .filter(|(number, keys)| keys.iter().any(|key| is_in(key, **number)));
         still.map(|(number, _)| *number).collect()
     }
 
@@ -286,11 +300,17 @@ impl MaintenanceState {
             state: self.compact.state(),
             run: self.compact.run().cloned(),
             last: self.compact.last().cloned(),
-            superblock: self.superblock.map(|at| (at.superblock, at.bytes_total - at.bytes_left, at.bytes_total)),
+            superblock: self
+                .superblock
+                .map(|at| (at.superblock, at.bytes_total - at.bytes_left, at.bytes_total)),
             bytes_per_s: self.compact_meter.bytes_per_s(now).filter(|_| running),
             bytes_per_s_max: self.config.compact_bytes_per_s,
-            eta: self.superblock.filter(|_| running).and_then(|at| self.compact_meter.eta(now, at.bytes_left)),
-            next_in: (self.compact.state() == RunState::Stopped).then(|| Duration::from_millis(rest_ms)),
+            eta: self
+                .superblock
+                .filter(|_| running)
+                .and_then(|at| self.compact_meter.eta(now, at.bytes_left)),
+            next_in: (self.compact.state() == RunState::Stopped)
+                .then(|| Duration::from_millis(rest_ms)),
             blocked_by: self.blocked_by.clone(),
             blocked_superblocks: self
                 .blocked_superblocks
@@ -331,11 +351,19 @@ impl MaintenanceState {
         match (scrub.is_zero(), compact.is_zero()) {
             (true, true) => {
                 self.compact_next = !self.compact_next;
-                Ok(if self.compact_next { MaintenanceStep::Compact } else { MaintenanceStep::ScrubChunk })
+                Ok(if self.compact_next {
+                    MaintenanceStep::Compact
+                } else {
+                    MaintenanceStep::ScrubChunk
+                })
             }
             (true, false) => Ok(MaintenanceStep::ScrubChunk),
             (false, true) => Ok(MaintenanceStep::Compact),
-            (false, false) => Err(scrub.min(compact).min(again).min(self.save_at.saturating_sub(now)).min(IDLE_MAX)),
+            (false, false) => Err(scrub
+                .min(compact)
+                .min(again)
+                .min(self.save_at.saturating_sub(now))
+                .min(IDLE_MAX)),
         }
     }
 
@@ -398,15 +426,26 @@ impl MaintenanceState {
         self.save_at = now;
     }
 
-    pub(crate) fn begin_superblock(&mut self, now: Duration, wall_ms: u64, superblock: u32, bytes: u64) {
+    pub(crate) fn begin_superblock(
+        &mut self,
+        now: Duration,
+        wall_ms: u64,
+        superblock: u32,
+        bytes: u64,
+    ) {
         self.compact.begin_run(wall_ms);
         self.blocked_by = None;
-        self.superblock = Some(SuperblockProgress { superblock, bytes_total: bytes, bytes_left: bytes });
+        self.superblock =
+            Some(SuperblockProgress { superblock, bytes_total: bytes, bytes_left: bytes });
         self.compact_meter.restart(now);
     }
 
     /// No superblock is worth compacting. Returns the run that ended with that.
-    pub(crate) fn end_compaction(&mut self, now: Duration, wall_ms: u64) -> Option<CompactionReport> {
+    pub(crate) fn end_compaction(
+        &mut self,
+        now: Duration,
+        wall_ms: u64,
+    ) -> Option<CompactionReport> {
         let run = self.compact.run().cloned();
         if run.is_some() {
             self.save_at = now;

@@ -66,7 +66,10 @@ pub trait MaintenanceHost: Send + Sync {
     fn write(&self, op: WriteOp) -> impl Future<Output = Result<WriteOutcome, WriteError>> + Send;
 
     /// Removes an emptied superblock. Returns the freed bytes.
-    fn retire(&self, emptied: Compaction<Self::Disk>) -> impl Future<Output = Result<u64, RetireError>> + Send;
+    fn retire(
+        &self,
+        emptied: Compaction<Self::Disk>,
+    ) -> impl Future<Output = Result<u64, RetireError>> + Send;
 
     /// Saves the checkpoint and the damaged chunks for the next process.
     fn save(&self, damaged: Vec<ChunkKey>, checkpoint: MaintenanceCheckpoint);
@@ -104,7 +107,8 @@ struct Runner<D: Disk> {
 
 /// Maintains the directory until the host stops.
 pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
-    let mut runner = Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
+    let mut runner =
+        Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
@@ -177,7 +181,8 @@ impl<D: Disk + 'static> Runner<D> {
 
     /// Continues the current superblock, or selects the next one.
     async fn compact_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
-        let (is_current, move_bytes) = host.with_state(|state| (state.superblock.is_some(), state.move_bytes()));
+        let (is_current, move_bytes) =
+            host.with_state(|state| (state.superblock.is_some(), state.move_bytes()));
         let Some(mut compaction) = self.compaction.take().filter(|_| is_current) else {
             self.compaction = find_candidate(host).await;
             return;
@@ -219,15 +224,20 @@ async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Di
             return None;
         }
         match &found {
-            Ok(Some(found)) => state.begin_superblock(now, wall_ms, found.superblock(), found.bytes_total()),
+            Ok(Some(found)) => {
+                state.begin_superblock(now, wall_ms, found.superblock(), found.bytes_total())
+            }
             Ok(None) => return Some(state.end_compaction(now, wall_ms)),
             Err(error) => state.postpone_compaction(now, error.to_string()),
         }
         Some(None)
     })?;
     match &found {
-        Ok(Some(found)) => host.on_event(MaintenanceEvent::CompactionStarted(found.superblock(), found.bytes_total())),
-        Ok(None) => ended.iter().for_each(|run| host.on_event(MaintenanceEvent::CompactionFinished(run))),
+        Ok(Some(found)) => host
+            .on_event(MaintenanceEvent::CompactionStarted(found.superblock(), found.bytes_total())),
+        Ok(None) => {
+            ended.iter().for_each(|run| host.on_event(MaintenanceEvent::CompactionFinished(run)))
+        }
         Err(error) => host.on_event(MaintenanceEvent::CompactionBlocked(&error.to_string())),
     }
     found.ok().flatten()
@@ -235,12 +245,18 @@ async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Di
 
 /// Superblocks that still hold their unreadable chunks.
 pub fn blocked_superblocks(host: &impl MaintenanceHost) -> BTreeSet<u32> {
-    let is_in = |key: &ChunkKey, number: u32| host.reader().locate(key).is_some_and(|at| at.superblock == number);
+    let is_in = |key: &ChunkKey, number: u32| {
+        host.reader().locate(key).is_some_and(|at| at.superblock == number)
+    };
     host.with_state(|state| state.still_blocked(is_in))
 }
 
 /// Writes a batch of moves. Returns whether to continue with this superblock.
-async fn move_batch<W: MaintenanceHost>(host: &W, compaction: &Compaction<W::Disk>, batch: MoveBatch) -> bool {
+async fn move_batch<W: MaintenanceHost>(
+    host: &W,
+    compaction: &Compaction<W::Disk>,
+    batch: MoveBatch,
+) -> bool {
     let moved = join_all(batch.moves.into_iter().map(|change| host.write(change))).await;
     let now = host.now();
     host.with_state(|state| {
@@ -261,7 +277,11 @@ async fn move_batch<W: MaintenanceHost>(host: &W, compaction: &Compaction<W::Dis
 }
 
 /// Everything was moved: removes the superblock, unless some of it was unreadable.
-async fn retire_superblock<W: MaintenanceHost>(host: &W, compaction: Compaction<W::Disk>, batch: MoveBatch) {
+async fn retire_superblock<W: MaintenanceHost>(
+    host: &W,
+    compaction: Compaction<W::Disk>,
+    batch: MoveBatch,
+) {
     let superblock = compaction.superblock();
     let unread = host.with_state(|state| {
         state.add_unreadable(superblock, batch.unreadable);

@@ -9,7 +9,9 @@ use vs_core::{
     id::{AccountId, NodeId, VideoId},
 };
 
-use super::table::{accounts::AccountRole, audit::AuditEntry, security::TlsStage, tokens::TokenRecord};
+use super::table::{
+    accounts::AccountRole, audit::AuditEntry, security::TlsStage, tokens::TokenRecord,
+};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessCommand {

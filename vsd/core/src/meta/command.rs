@@ -372,7 +372,11 @@ impl Command {
             Self::Batch { .. } => 6,
             Self::IndexPut { .. } => 5,
             Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
-            Self::Commit { tracks, .. } if tracks.iter().any(|track| track.kind == TrackKind::Poster) => 5,
+            Self::Commit { tracks, .. }
+                if tracks.iter().any(|track| track.kind == TrackKind::Poster) =>
+            {
+                5
+            }
             Self::Commit { source: Some(SourceInfo { missing_us: Some(_), .. }), .. } => 5,
             Self::Bootstrap { .. }
             | Self::NodeUpdate { .. }

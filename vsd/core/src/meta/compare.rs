@@ -23,7 +23,9 @@ pub fn without_wording(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     let blank = || Reason::Text(String::new());
     match *key.first()? {
         Clients::TAG => edited::<Clients>(value, |session| {
-            if let Some(Response::Rejected(rejection) | Response::UploadFailed(rejection)) = &mut session.response {
+            if let Some(Response::Rejected(rejection) | Response::UploadFailed(rejection)) =
+                &mut session.response
+            {
                 *rejection = Rejection::new(rejection.code, blank());
             }
         }),
@@ -33,7 +35,9 @@ pub fn without_wording(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
             }
         }),
         Events::TAG => edited::<Events>(value, |event| {
-            if let EventKind::UploadEnded { end: UploadEnd::Failed { reason, .. }, .. } = &mut event.kind {
+            if let EventKind::UploadEnded { end: UploadEnd::Failed { reason, .. }, .. } =
+                &mut event.kind
+            {
                 *reason = blank();
             }
         }),

@@ -153,7 +153,8 @@ fn check_asset(
             match load_part(tables, &asset, track, no) {
                 Ok(Ok(part)) => {
                     let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
-                    let chunks = part.segments.iter().flat_map(|segment| &segment.chunks).chain(parity);
+                    let chunks =
+                        part.segments.iter().flat_map(|segment| &segment.chunks).chain(parity);
                     chunks.for_each(|chunk| on_chunk(asset.id, chunk));
                 }
                 Ok(Err(why)) => on_issue(why),
@@ -175,7 +176,9 @@ fn load_part(
 ) -> Result<Result<Part, MetadataIssue>, TableError> {
     let (id, name) = (asset.id, || track.name.clone());
     let stored = View::new(tables).part(id, asset.version, track.ballot, &track.name, no)?;
-    let Some(bytes) = stored else { return Ok(Err(MetadataIssue::PartMissing { asset: id, track: name(), no })) };
+    let Some(bytes) = stored else {
+        return Ok(Err(MetadataIssue::PartMissing { asset: id, track: name(), no }));
+    };
     let is_named = track.parts.get(no as usize).is_some_and(|named| named.hash == Hash::of(&bytes));
     let part = Part::decode(&bytes).ok().filter(|_| is_named);
     Ok(part.ok_or_else(|| MetadataIssue::PartMismatch { asset: id, track: name(), no }))
@@ -201,7 +204,8 @@ mod tests {
         // keys below 01 are not checked
         tables.write([(vec![0x00, 0x01], Some(vec![0xc1]))]);
         let mut issues = Vec::new();
-        let records = check_metadata(&tables, &mut |issue| issues.push(issue.to_string()), &mut |_, _| {});
+        let records =
+            check_metadata(&tables, &mut |issue| issues.push(issue.to_string()), &mut |_, _| {});
         assert_eq!((records, issues.len()), (Ok(4), 4), "{issues:?}");
         assert!(issues[3].contains("990102") && issues[3].contains("does not know"), "{issues:?}");
     }

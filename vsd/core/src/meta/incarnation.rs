@@ -19,7 +19,8 @@ use super::{
 };
 
 /// Counters of ids. Events are not among them: their numbers must have no gap, or old ones would stay.
-const ID_COUNTERS: [Counter; 5] = [Counter::Asset, Counter::Node, Counter::Dir, Counter::Epoch, Counter::Job];
+const ID_COUNTERS: [Counter; 5] =
+    [Counter::Asset, Counter::Node, Counter::Dir, Counter::Epoch, Counter::Job];
 
 /// Begins the next incarnation and returns its number. The current layout becomes its first epoch.
 ///
@@ -39,7 +40,13 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     layout.epoch = layouts::next_epoch(txn)?;
     layouts::set_current(txn, &layout)?;
     let now = View::new(txn).cluster_time()?;
-    events::push(txn, 0, now, wall_ms, EventKind::IncarnationBegun { incarnation: cluster.incarnation })?;
+    events::push(
+        txn,
+        0,
+        now,
+        wall_ms,
+        EventKind::IncarnationBegun { incarnation: cluster.incarnation },
+    )?;
     Ok(cluster.incarnation.into())
 }
 

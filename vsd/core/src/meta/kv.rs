@@ -117,7 +117,8 @@ impl KvStore for Txn<'_> {
         let over: Vec<_> = self.writes.range(from.to_vec()..to.to_vec()).collect();
         // each change hides at most one pair of the base
         let base = self.base.scan(from, to, limit.saturating_add(over.len()))?;
-        let mut merged: BTreeMap<_, _> = base.into_iter().map(|(key, value)| (key, Some(value))).collect();
+        let mut merged: BTreeMap<_, _> =
+            base.into_iter().map(|(key, value)| (key, Some(value))).collect();
         merged.extend(over.into_iter().map(|(key, value)| (key.clone(), value.clone())));
         Ok(merged.into_iter().filter_map(|(key, value)| Some((key, value?))).take(limit).collect())
     }

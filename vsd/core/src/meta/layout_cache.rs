@@ -33,7 +33,10 @@ impl Default for Cached {
     }
 }
 
-#[allow(clippy::missing_errors_doc, reason = "every read fails when the tables cannot be read, and only then")]
+#[allow(
+    clippy::missing_errors_doc,
+    reason = "every read fails when the tables cannot be read, and only then"
+)]
 impl LayoutCache {
     /// The layout of an epoch, if the state has it.
     pub fn get(&self, view: &View<'_>, epoch: Epoch) -> Result<Option<Arc<Layout>>, TableError> {
@@ -61,7 +64,8 @@ impl LayoutCache {
 
     /// The layouts that place assets or pending versions, and the newest ones, oldest first.
     pub fn in_use(&self, view: &View<'_>) -> Result<Arc<[Layout]>, TableError> {
-        let mut epochs: BTreeSet<_> = view.epochs_in_use()?.into_iter().map(|(epoch, _)| epoch).collect();
+        let mut epochs: BTreeSet<_> =
+            view.epochs_in_use()?.into_iter().map(|(epoch, _)| epoch).collect();
         // older ones are pruned at some time, and the cached list would still have them
         let oldest = epochs.first().copied().or(view.current_epoch()?);
         epochs.extend(newest(view)?.filter(|epoch| Some(*epoch) >= oldest));
@@ -69,19 +73,26 @@ impl LayoutCache {
         if asked == epochs {
             return Ok(known);
         }
-        let decode = |epoch: Epoch| match known.binary_search_by_key(&epoch, |layout| layout.epoch) {
+        let decode = |epoch: Epoch| match known.binary_search_by_key(&epoch, |layout| layout.epoch)
+        {
             Ok(at) => Ok(Some(known[at].clone())),
             Err(_) => view.layout(epoch),
         };
-        let layouts: Arc<[Layout]> =
-            epochs.iter().filter_map(|epoch| decode(*epoch).transpose()).collect::<Result<_, _>>()?;
+        let layouts: Arc<[Layout]> = epochs
+            .iter()
+            .filter_map(|epoch| decode(*epoch).transpose())
+            .collect::<Result<_, _>>()?;
         self.cached().in_use = (epochs, layouts.clone());
         Ok(layouts)
     }
 
     /// The layouts that a reader of an asset needs: the one that places it and the newest ones after that, oldest
     /// first.
-    pub fn for_reader(&self, view: &View<'_>, since: Epoch) -> Result<Vec<Arc<Layout>>, TableError> {
+    pub fn for_reader(
+        &self,
+        view: &View<'_>,
+        since: Epoch,
+    ) -> Result<Vec<Arc<Layout>>, TableError> {
         let newer = newest(view)?.filter(|epoch| *epoch > since);
         let layouts = std::iter::once(since).chain(newer).map(|epoch| self.get(view, epoch));
         Ok(layouts.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())

@@ -45,7 +45,10 @@ fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     end
 }
 
-pub(crate) fn load<F: TableDef>(tables: &dyn KvStore, id: &F::Id) -> Result<Option<F::Value>, TableError> {
+pub(crate) fn load<F: TableDef>(
+    tables: &dyn KvStore,
+    id: &F::Id,
+) -> Result<Option<F::Value>, TableError> {
     let key = key::<F>(id);
     tables.get(&key)?.map(|bytes| value_of::<F>(&key, &bytes)).transpose()
 }
@@ -79,7 +82,8 @@ pub(crate) fn check<F: TableDef>((key, bytes): &KvPair) -> Result<(), TableError
 }
 
 pub(crate) fn id_of<F: TableDef>(key: &[u8]) -> Result<F::Id, TableError> {
-    let damaged = || damaged_error(key, codec::DecodeError::Damaged("not a key of its table".to_owned()));
+    let damaged =
+        || damaged_error(key, codec::DecodeError::Damaged("not a key of its table".to_owned()));
     let mut rest = key.strip_prefix(&[F::TAG]).ok_or_else(damaged)?;
     let id = F::Id::deser_key(&mut rest).ok_or_else(damaged)?;
     if rest.is_empty() { Ok(id) } else { Err(damaged()) }
@@ -138,7 +142,9 @@ macro_rules! wrapped_part {
     )*};
 }
 
-wrapped_part!(AccountId, AssetId, Ballot, DirId, Epoch, Hash, JobId, NodeId, UploadId, Version, VideoId);
+wrapped_part!(
+    AccountId, AssetId, Ballot, DirId, Epoch, Hash, JobId, NodeId, UploadId, Version, VideoId
+);
 
 impl KeyPart for [u8; 32] {
     fn ser_key(&self, out: &mut Vec<u8>) {

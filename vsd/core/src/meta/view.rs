@@ -75,7 +75,10 @@ impl std::fmt::Debug for View<'_> {
     }
 }
 
-#[allow(clippy::missing_errors_doc, reason = "every read fails when the tables cannot be read, and only then")]
+#[allow(
+    clippy::missing_errors_doc,
+    reason = "every read fails when the tables cannot be read, and only then"
+)]
 impl<'a> View<'a> {
     #[must_use]
     pub fn new(tables: &'a dyn KvStore) -> Self {
@@ -131,7 +134,11 @@ impl<'a> View<'a> {
     }
 
     /// As if there were no other videos than the visible ones.
-    pub fn resolve_among(&self, text: &str, is_visible: impl Fn(&VideoRecord) -> bool) -> Read<VideoMatch> {
+    pub fn resolve_among(
+        &self,
+        text: &str,
+        is_visible: impl Fn(&VideoRecord) -> bool,
+    ) -> Read<VideoMatch> {
         let mut may_be_more = false;
         let mut visible = |mut videos: Vec<VideoRecord>| {
             may_be_more = videos.len() > CANDIDATES_MAX;
@@ -145,8 +152,10 @@ impl<'a> View<'a> {
         }
         let mut found = visible(self.videos_with_id_or_title(text)?);
         if found.is_empty() {
-            found =
-                visible([self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?].concat());
+            found = visible(
+                [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?]
+                    .concat(),
+            );
         }
         if found.is_empty() && text.parse::<VideoId>().is_err() {
             found = visible(self.videos_with_folded_name(text)?);
@@ -187,8 +196,9 @@ impl<'a> View<'a> {
     fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
         let has_title = |video: &VideoRecord| fold(&video.title) == name;
-        let mut found =
-            self.scan_videos(|video| has_title(video) || video.file_names().any(|known| fold(known) == name))?;
+        let mut found = self.scan_videos(|video| {
+            has_title(video) || video.file_names().any(|known| fold(known) == name)
+        })?;
         if found.len() <= CANDIDATES_MAX && found.iter().any(has_title) {
             found.retain(has_title);
         }
@@ -221,7 +231,9 @@ impl<'a> View<'a> {
             Some(AssetState::Open) => AssetIdState::Open,
             Some(AssetState::Live) => AssetIdState::Live,
             Some(AssetState::Dead) => AssetIdState::Dead,
-            None if id.0 == 0 || id.0 >= counters::peek_next(self.tables, Counter::Asset)? => AssetIdState::Unallocated,
+            None if id.0 == 0 || id.0 >= counters::peek_next(self.tables, Counter::Asset)? => {
+                AssetIdState::Unallocated
+            }
             None => match load::<EndedIncarnations>(self.tables, &incarnation_of(id.0))? {
                 Some(lost_from) if id.0 >= lost_from => AssetIdState::Unknown,
                 _ => AssetIdState::Dead,
@@ -243,7 +255,8 @@ impl<'a> View<'a> {
         track: &str,
         no: u32,
     ) -> Read<Option<Vec<u8>>> {
-        Ok(load::<Parts>(self.tables, &(asset, version, ballot, track.to_owned(), no))?.map(|part| part.0))
+        Ok(load::<Parts>(self.tables, &(asset, version, ballot, track.to_owned(), no))?
+            .map(|part| part.0))
     }
 
     /// A part of a track, if it is stored with the hash that the track names.
@@ -254,8 +267,15 @@ impl<'a> View<'a> {
         track: &Track,
         no: usize,
     ) -> Read<Option<Part>> {
-        let stored = self.part(asset, version, track.ballot, &track.name, u32::try_from(no).unwrap_or(u32::MAX))?;
-        let named = stored.filter(|bytes| track.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
+        let stored = self.part(
+            asset,
+            version,
+            track.ballot,
+            &track.name,
+            u32::try_from(no).unwrap_or(u32::MAX),
+        )?;
+        let named = stored
+            .filter(|bytes| track.parts.get(no).is_some_and(|named| named.hash == Hash::of(bytes)));
         Ok(named.and_then(|bytes| Part::decode(&bytes).ok()))
     }
 
@@ -267,7 +287,9 @@ impl<'a> View<'a> {
     /// The numbers of the pages that a track's fragment index lacks.
     pub fn missing_index_pages(&self, asset: AssetId, track: &Track) -> Read<Vec<u32>> {
         let mut missing = Vec::new();
-        for no in (0..track.segments.div_ceil(PAGE_SEGMENTS)).filter(|_| track.kind.is_audio_or_video()) {
+        for no in
+            (0..track.segments.div_ceil(PAGE_SEGMENTS)).filter(|_| track.kind.is_audio_or_video())
+        {
             if self.tables.get(&key::<IndexPages>(&(asset, track.sha256, no)))?.is_none() {
                 missing.push(no);
             }
@@ -277,12 +299,18 @@ impl<'a> View<'a> {
 
     /// The parts of an asset's tracks, in order. A missing one is an error: the asset changed meanwhile, or the tables
     /// are damaged.
-    pub fn parts_of<'b>(&self, asset: &'b AssetRecord) -> impl Iterator<Item = Read<Part>> + use<'a, 'b> {
+    pub fn parts_of<'b>(
+        &self,
+        asset: &'b AssetRecord,
+    ) -> impl Iterator<Item = Read<Part>> + use<'a, 'b> {
         let view = *self;
         let numbered = |track: &'b Track| (0..track.parts.len()).map(move |no| (track, no));
         asset.tracks.iter().flat_map(numbered).map(move |(track, no)| {
             view.verified_part(asset.id, asset.version, track, no)?.ok_or_else(|| {
-                TableError::Read(format!("part {no} of track {} of {} is missing", track.name, asset.id))
+                TableError::Read(format!(
+                    "part {no} of track {} of {} is missing",
+                    track.name, asset.id
+                ))
             })
         })
     }
@@ -298,12 +326,21 @@ impl<'a> View<'a> {
             return Ok(Vec::new());
         }
         let after = after.map(|after| parts::to_row(asset, after));
-        let found = page::<MisplacedRows>(self.tables, &key::<MisplacedRows>(&asset), after.as_ref(), clamped(limit))?;
+        let found = page::<MisplacedRows>(
+            self.tables,
+            &key::<MisplacedRows>(&asset),
+            after.as_ref(),
+            clamped(limit),
+        )?;
         Ok(found.into_iter().map(|(row, ())| parts::from_row(row)).collect())
     }
 
     /// The live asset with this content and these options, damaged or not.
-    pub fn asset_with_content(&self, content: &Hash, options: &TrackOptions) -> Read<Option<AssetRecord>> {
+    pub fn asset_with_content(
+        &self,
+        content: &Hash,
+        options: &TrackOptions,
+    ) -> Read<Option<AssetRecord>> {
         match load::<Dedup>(self.tables, &dedup_key(content, options))? {
             Some(asset) => self.asset(asset),
             None => Ok(None),
@@ -400,7 +437,11 @@ impl<'a> View<'a> {
     pub fn settings(&self) -> Read<Vec<SettingValue>> {
         let setting = |&name: &SettingName| {
             let set = load::<settings::Settings>(self.tables, &name.as_str().to_owned())?;
-            Ok(SettingValue { name, value: set.unwrap_or(name.default_value()), is_set: set.is_some() })
+            Ok(SettingValue {
+                name,
+                value: set.unwrap_or(name.default_value()),
+                is_set: set.is_some(),
+            })
         };
         SettingName::ALL.iter().map(setting).collect()
     }
@@ -426,7 +467,8 @@ impl<'a> View<'a> {
 
     /// The members that have not reached the stage of TLS.
     pub fn nodes_behind(&self, security: &SecurityRecord) -> Read<Vec<NodeId>> {
-        let members = self.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id);
+        let members =
+            self.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id);
         Ok(members.filter(|node| security.reached.get(node) < Some(&security.stage)).collect())
     }
 
@@ -461,18 +503,28 @@ impl<'a> View<'a> {
 
     /// A page of the entries that are older than `audit.keep`.
     pub fn expired_audit(&self, now_ms: u64) -> Read<Vec<AuditEntry>> {
-        self.audit(Some((now_ms.saturating_sub(self.setting(SettingName::AuditKeep)?), Uuid::max())))
+        self.audit(Some((
+            now_ms.saturating_sub(self.setting(SettingName::AuditKeep)?),
+            Uuid::max(),
+        )))
     }
 
     fn all<F: TableDef>(&self, limit: usize) -> Read<Vec<F::Value>> {
-        Ok(page::<F>(self.tables, &[F::TAG], None, limit)?.into_iter().map(|(_, value)| value).collect())
+        Ok(page::<F>(self.tables, &[F::TAG], None, limit)?
+            .into_iter()
+            .map(|(_, value)| value)
+            .collect())
     }
 
     /// Visits every record of a table, with one page in memory.
-    pub(crate) fn for_each<F: TableDef>(&self, mut visit: impl FnMut(&F::Value) -> Read<()>) -> Read<()> {
+    pub(crate) fn for_each<F: TableDef>(
+        &self,
+        mut visit: impl FnMut(&F::Value) -> Read<()>,
+    ) -> Read<()> {
         let mut after = None;
         loop {
-            let mut rows = page::<F>(self.tables, &[F::TAG], after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
+            let mut rows =
+                page::<F>(self.tables, &[F::TAG], after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
             rows.iter().try_for_each(|(_, record)| visit(record))?;
             let Some((last, _)) = rows.pop() else { return Ok(()) };
             after = Some(last);
@@ -494,7 +546,8 @@ fn prefix_range(text: &str, digits_min: usize) -> Option<(Vec<u8>, Vec<u8>)> {
     let nibbles: Option<Vec<u8>> = text.chars().filter(|c| *c != '-').map(nibble).collect();
     let nibbles = nibbles.filter(|nibbles| (digits_min..=32).contains(&nibbles.len()))?;
     let bytes = |filler: u8| {
-        let padded: Vec<u8> = nibbles.iter().copied().chain(std::iter::repeat(filler)).take(32).collect();
+        let padded: Vec<u8> =
+            nibbles.iter().copied().chain(std::iter::repeat(filler)).take(32).collect();
         padded.chunks_exact(2).map(|pair| pair[0] << 4 | pair[1]).collect::<Vec<u8>>()
     };
     let from = [vec![Videos::TAG], bytes(0)].concat();

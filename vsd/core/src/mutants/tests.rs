@@ -30,7 +30,8 @@ const ALL: &[Bug] = &[
 /// The number of the first case that finds the bug, from 1, and the failure.
 fn first_failure(bug: Bug) -> Option<(u64, String)> {
     INJECTED.set(Some(bug));
-    let found = (0..CASES_MAX).find_map(|seed| Some((seed + 1, model::run(seed, false).err()?.why)));
+    let found =
+        (0..CASES_MAX).find_map(|seed| Some((seed + 1, model::run(seed, false).err()?.why)));
     INJECTED.set(None);
     found
 }

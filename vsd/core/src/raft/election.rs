@@ -68,8 +68,8 @@ impl ElectionTimer {
     /// Whether this node, with the last log entry `mine`, would vote for a candidate with `theirs`.
     #[must_use]
     pub fn would_grant_vote<L: Ord>(&self, now_ms: u64, mine: L, theirs: L) -> bool {
-        let hears_leader =
-            now_ms.saturating_sub(self.last_contact_ms) < self.timing.min_ms * LEADER_STICKINESS_PERCENT / 100;
+        let hears_leader = now_ms.saturating_sub(self.last_contact_ms)
+            < self.timing.min_ms * LEADER_STICKINESS_PERCENT / 100;
         theirs >= mine && !hears_leader
     }
 }

@@ -49,11 +49,19 @@ pub enum MembershipChange {
 
 /// The next change, if one is due.
 #[must_use]
-pub fn next_membership_change(members: &[ClusterMember], grace_ms: u64) -> Option<MembershipChange> {
+pub fn next_membership_change(
+    members: &[ClusterMember],
+    grace_ms: u64,
+) -> Option<MembershipChange> {
     let voters = next_voters(members, grace_ms).filter(|next| has_quorum(members, next));
-    let lowest =
-        |due: fn(&ClusterMember) -> bool| members.iter().filter(|member| due(member)).map(|member| member.node).min();
-    let learner = || lowest(|member| member.is_eligible && member.is_up && !member.is_voter && !member.is_learner);
+    let lowest = |due: fn(&ClusterMember) -> bool| {
+        members.iter().filter(|member| due(member)).map(|member| member.node).min()
+    };
+    let learner = || {
+        lowest(|member| {
+            member.is_eligible && member.is_up && !member.is_voter && !member.is_learner
+        })
+    };
     let leftover = || lowest(|member| !member.is_eligible && member.is_learner && !member.is_voter);
     let add = || learner().map(MembershipChange::AddLearner);
     let remove = || leftover().map(MembershipChange::RemoveLearner);
@@ -90,9 +98,18 @@ fn next_voters(members: &[ClusterMember], grace_ms: u64) -> Option<BTreeSet<Node
 }
 
 /// The voters without the least useful one: a removed one, one that is lost or down, or the newest.
-fn without_least_useful(members: &[ClusterMember], mut voters: BTreeSet<NodeId>, grace_ms: u64) -> BTreeSet<NodeId> {
+fn without_least_useful(
+    members: &[ClusterMember],
+    mut voters: BTreeSet<NodeId>,
+    grace_ms: u64,
+) -> BTreeSet<NodeId> {
     let rank = |member: &&ClusterMember| {
-        (Reverse(member.is_removed()), Reverse(member.is_lost(grace_ms)), member.is_up, Reverse(member.node))
+        (
+            Reverse(member.is_removed()),
+            Reverse(member.is_lost(grace_ms)),
+            member.is_up,
+            Reverse(member.node),
+        )
     };
     if let Some(worst) = members.iter().filter(|member| member.is_voter).min_by_key(rank) {
         voters.remove(&worst.node);
@@ -106,10 +123,12 @@ fn ids<'a>(members: impl Iterator<Item = &'a ClusterMember>) -> BTreeSet<NodeId>
 
 /// Whether a majority of both the current and the next voters is running.
 fn has_quorum(members: &[ClusterMember], next: &BTreeSet<NodeId>) -> bool {
-    let running =
-        |votes: &dyn Fn(&ClusterMember) -> bool| members.iter().filter(|member| member.is_up && votes(member)).count();
+    let running = |votes: &dyn Fn(&ClusterMember) -> bool| {
+        members.iter().filter(|member| member.is_up && votes(member)).count()
+    };
     let now = members.iter().filter(|member| member.is_voter).count();
-    2 * running(&|member| member.is_voter) > now && 2 * running(&|member| next.contains(&member.node)) > next.len()
+    2 * running(&|member| member.is_voter) > now
+        && 2 * running(&|member| next.contains(&member.node)) > next.len()
 }
 
 #[cfg(test)]
@@ -122,7 +141,8 @@ mod tests {
 
     fn member() -> impl Strategy<Value = ClusterMember> {
         let part = prop_oneof![3 => Just((true, false)), 2 => Just((false, true)), 1 => Just((false, false))];
-        let down = prop_oneof![4 => Just(None), 1 => Just(Some(GRACE_MS)), 1 => Just(Some(GRACE_MS + 1))];
+        let down =
+            prop_oneof![4 => Just(None), 1 => Just(Some(GRACE_MS)), 1 => Just(Some(GRACE_MS + 1))];
         (part, prop::bool::weighted(0.8), down, prop::bool::weighted(0.7)).prop_map(
             |((voter, learner), wanted, down, caught_up)| ClusterMember {
                 node: NodeId(0),
@@ -137,10 +157,14 @@ mod tests {
     }
 
     fn cluster() -> impl Strategy<Value = Vec<ClusterMember>> {
-        let number = |(member, id): (ClusterMember, u64)| ClusterMember { node: NodeId(id), ..member };
-        let numbered = vec(member(), 1..9).prop_map(move |members| members.into_iter().zip(1..).map(number).collect());
+        let number =
+            |(member, id): (ClusterMember, u64)| ClusterMember { node: NodeId(id), ..member };
+        let numbered = vec(member(), 1..9)
+            .prop_map(move |members| members.into_iter().zip(1..).map(number).collect());
         // one more than five while one is replaced
-        numbered.prop_filter("more voters than there can be", |members: &Vec<_>| voters(members).len() <= 6)
+        numbered.prop_filter("more voters than there can be", |members: &Vec<_>| {
+            voters(members).len() <= 6
+        })
     }
 
     fn voters(members: &[ClusterMember]) -> BTreeSet<NodeId> {
@@ -155,11 +179,19 @@ mod tests {
     fn apply(members: &mut [ClusterMember], change: &MembershipChange, forgets: bool) {
         for member in members {
             match change {
-                MembershipChange::AddLearner(node) if *node == member.node => member.is_learner = true,
-                MembershipChange::RemoveLearner(node) if *node == member.node => member.is_learner = false,
+                MembershipChange::AddLearner(node) if *node == member.node => {
+                    member.is_learner = true
+                }
+                MembershipChange::RemoveLearner(node) if *node == member.node => {
+                    member.is_learner = false
+                }
                 MembershipChange::SetVoters(voters) => {
                     let votes = voters.contains(&member.node);
-                    member.is_learner = if member.is_voter && !votes { !forgets } else { member.is_learner && !votes };
+                    member.is_learner = if member.is_voter && !votes {
+                        !forgets
+                    } else {
+                        member.is_learner && !votes
+                    };
                     member.is_voter = votes;
                 }
                 _ => {}
@@ -171,30 +203,40 @@ mod tests {
         let now = voters(members);
         assert!(running(members, &now) > now.len() / 2, "the change can be agreed on");
         assert!(running(members, next) > next.len() / 2, "the next one can be agreed on too");
-        let find = |node: &NodeId| members.iter().find(|member| member.node == *node).expect("a member");
+        let find =
+            |node: &NodeId| members.iter().find(|member| member.node == *node).expect("a member");
         let come: Vec<_> = next.difference(&now).map(find).collect();
         let go: Vec<_> = now.difference(next).map(find).collect();
         assert!(come.is_empty() || go.is_empty(), "add first");
-        assert!(
-            come.iter().all(|member| member.is_eligible && member.is_up && member.is_learner && member.is_caught_up)
-        );
+        assert!(come.iter().all(|member| member.is_eligible
+            && member.is_up
+            && member.is_learner
+            && member.is_caught_up));
         let removed = now.iter().map(find).any(|member| !member.is_eligible);
         if VOTER_COUNTS.contains(&now.len()) && !removed {
             assert!(next.len() > now.len(), "no voter is dropped for being down: {members:?}");
         }
         if next.len() > now.len() && !VOTER_COUNTS.contains(&next.len()) {
             let lost = |member: &ClusterMember| !member.is_up && member.down_ms > GRACE_MS;
-            assert!(now.iter().map(find).any(|member| !member.is_eligible || lost(member)), "a voter is replaced");
+            assert!(
+                now.iter().map(find).any(|member| !member.is_eligible || lost(member)),
+                "a voter is replaced"
+            );
             assert_eq!(come.len(), 1);
         }
     }
 
     fn check_end(members: &[ClusterMember]) {
         let now = voters(members);
+        assert!(members.iter().all(|member| member.is_voter
+            || member.is_learner
+            || !member.is_up
+            || !member.is_eligible));
         assert!(
-            members.iter().all(|member| member.is_voter || member.is_learner || !member.is_up || !member.is_eligible)
+            members
+                .iter()
+                .all(|member| member.is_eligible || !member.is_learner || member.is_voter)
         );
-        assert!(members.iter().all(|member| member.is_eligible || !member.is_learner || member.is_voter));
         if running(members, &now) <= now.len() / 2 {
             return;
         }
@@ -205,14 +247,20 @@ mod tests {
         }
         if members.iter().any(ClusterMember::is_removed) {
             // it votes until enough others run: there would be no quorum without it
-            let running = members.iter().filter(|member| member.is_voter && member.is_eligible && member.is_up).count();
+            let running = members
+                .iter()
+                .filter(|member| member.is_voter && member.is_eligible && member.is_up)
+                .count();
             let fewer = VOTER_COUNTS.into_iter().find(|count| *count <= kept).unwrap_or_default();
             assert!(ready == 0 && running <= fewer / 2, "a removed node votes: {members:?}");
             return;
         }
         assert!(VOTER_COUNTS.contains(&now.len()), "{now:?}");
         assert!(now.len() == 5 || now.len() + 1 >= kept + ready, "more could vote");
-        assert!(ready == 0 || members.iter().all(|member| !member.is_lost(GRACE_MS)), "a lost voter is replaced");
+        assert!(
+            ready == 0 || members.iter().all(|member| !member.is_lost(GRACE_MS)),
+            "a lost voter is replaced"
+        );
     }
 
     proptest! {
@@ -254,7 +302,8 @@ mod tests {
             }
             changes
         };
-        let set = |ids: &[u64]| MembershipChange::SetVoters(ids.iter().copied().map(NodeId).collect());
+        let set =
+            |ids: &[u64]| MembershipChange::SetVoters(ids.iter().copied().map(NodeId).collect());
         let learn = |id| MembershipChange::AddLearner(NodeId(id));
         assert_eq!(run(&mut members), [learn(2), learn(3), set(&[1, 2, 3])]);
         (members[1].is_up, members[1].down_ms) = (false, GRACE_MS + 1);

@@ -38,7 +38,8 @@ impl MisplacedReplicas {
     /// # Errors
     /// When the tables cannot be read.
     pub fn load(view: &View<'_>, asset: AssetId) -> Result<Self, TableError> {
-        let (mut rows, mut after): (BTreeMap<_, Vec<_>>, Option<MisplacedReplica>) = Default::default();
+        let (mut rows, mut after): (BTreeMap<_, Vec<_>>, Option<MisplacedReplica>) =
+            Default::default();
         loop {
             let page = view.misplaced_replicas(asset, after.as_ref(), PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { return Ok(Self(rows)) };
@@ -70,7 +71,10 @@ impl ChunkReport {
 
     /// Chunks with a stored replica.
     pub fn stored(&self) -> impl Iterator<Item = ChunkHash> + '_ {
-        self.0.iter().filter(|(_, held)| **held == ReplicaState::Stored).map(|((_, chunk), _)| *chunk)
+        self.0
+            .iter()
+            .filter(|(_, held)| **held == ReplicaState::Stored)
+            .map(|((_, chunk), _)| *chunk)
     }
 
     /// Nodes that have not answered for any chunk.
@@ -94,7 +98,10 @@ impl ChunkReport {
             list.sort_unstable();
             list.dedup();
             let held = held(node, list.clone());
-            async move { list.into_iter().map(|chunk| (node, chunk)).zip(held.await).collect::<Vec<_>>() }.boxed()
+            async move {
+                list.into_iter().map(|chunk| (node, chunk)).zip(held.await).collect::<Vec<_>>()
+            }
+            .boxed()
         };
         Self(join_all(lists.into_iter().map(ask)).await.into_iter().flatten().collect())
     }
@@ -150,7 +157,11 @@ type OperatorHolds = (Epoch, Vec<(JobId, JobState)>);
 
 pub(crate) fn cluster_fingerprint(host: &impl NodeHost) -> ClusterFingerprint {
     let cluster = host.cluster_view();
-    (cluster.epoch, cluster.nodes.iter().map(disk_report).collect(), operator_holds(host).unwrap_or_default())
+    (
+        cluster.epoch,
+        cluster.nodes.iter().map(disk_report).collect(),
+        operator_holds(host).unwrap_or_default(),
+    )
 }
 
 /// The state of a node and its disks.
@@ -162,11 +173,19 @@ fn disk_report(node: &ClusterNode) -> DiskReport {
 
 /// Disk reports of a layout's nodes.
 pub(crate) fn disk_reports_in(host: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
-    host.cluster_view().nodes.iter().filter(|node| layout.contains(node.id)).map(disk_report).collect()
+    host.cluster_view()
+        .nodes
+        .iter()
+        .filter(|node| layout.contains(node.id))
+        .map(disk_report)
+        .collect()
 }
 
 /// The first of these nodes that is down; suspect ones do not count.
-pub(crate) fn first_down_node(host: &impl NodeHost, mut nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
+pub(crate) fn first_down_node(
+    host: &impl NodeHost,
+    mut nodes: impl Iterator<Item = NodeId>,
+) -> Option<NodeId> {
     let cluster = host.cluster_view();
     nodes.find(|id| cluster.node(*id).is_some_and(|node| node.state == NodeState::Down))
 }
@@ -176,12 +195,18 @@ fn operator_holds(host: &impl NodeHost) -> Result<OperatorHolds, TableError> {
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
     let halted = |job: &JobRecord| matches!(job.state, JobState::Paused | JobState::Cancelled);
     let halted = jobs.iter().filter(|job| halted(job)).map(|job| (job.id, job.state)).collect();
-    Ok((state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until), halted))
+    Ok((
+        state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until),
+        halted,
+    ))
 }
 
 impl PassContext {
     /// None while this node does not lead, or the log has no entry of its term yet: its commits would be refused.
-    pub(crate) fn capture<S: NodeHost>(host: &S, state: &S::State) -> Result<Option<Self>, TableError> {
+    pub(crate) fn capture<S: NodeHost>(
+        host: &S,
+        state: &S::State,
+    ) -> Result<Option<Self>, TableError> {
         let (cluster, view) = (host.cluster_view(), state.view());
         let Some(term) = host.leader_term() else { return Ok(None) };
         if view.clock()?.term != term {
@@ -213,10 +238,14 @@ impl PassContext {
             term,
             layouts: host.layouts().in_use(&view)?,
             nodes,
-            moves_stopped: view.cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until),
+            moves_stopped: view
+                .cluster()?
+                .map_or(Epoch::default(), |cluster| cluster.moves_stopped_until),
             grace_ms: setting(SettingName::RepairGrace)?,
             bytes_per_s: setting(SettingName::RepairRate)?,
-            concurrency: usize::try_from(setting(SettingName::RepairConcurrency)?).unwrap_or(1).max(1),
+            concurrency: usize::try_from(setting(SettingName::RepairConcurrency)?)
+                .unwrap_or(1)
+                .max(1),
         }))
     }
 
@@ -245,7 +274,9 @@ impl PassContext {
 
     /// Whether a node that takes its share of the data has no space.
     pub(crate) fn has_full_node(&self) -> bool {
-        self.nodes.values().any(|node| node.is_full && !node.is_draining && node.state != NodeState::Out)
+        self.nodes
+            .values()
+            .any(|node| node.is_full && !node.is_draining && node.state != NodeState::Out)
     }
 
     /// Whether a node that this layout places chunks on is not up.
@@ -317,9 +348,11 @@ impl PassContext {
     /// Whether the same nodes are up, and the layout is still the newest.
     pub(crate) fn is_up_to_date(&self, cluster: &ClusterView) -> bool {
         let is_up = |id: NodeId| cluster.node(id).is_some_and(|node| node.state.is_up());
-        let is_same =
-            |(id, node): (&NodeId, &PassNode)| node.state == NodeState::Out || is_up(*id) == node.state.is_up();
-        self.current_layout().is_some_and(|layout| layout.epoch == cluster.epoch) && self.nodes.iter().all(is_same)
+        let is_same = |(id, node): (&NodeId, &PassNode)| {
+            node.state == NodeState::Out || is_up(*id) == node.state.is_up()
+        };
+        self.current_layout().is_some_and(|layout| layout.epoch == cluster.epoch)
+            && self.nodes.iter().all(is_same)
     }
 }
 
@@ -370,17 +403,29 @@ mod tests {
     #[test]
     fn context_is_stale_after_a_node_or_epoch_change() {
         let layout = layout(4, &[1, 2], 2);
-        let states = [(1, NodeState::Up), (2, NodeState::Up), (3, NodeState::Down), (4, NodeState::Out)];
+        let states =
+            [(1, NodeState::Up), (2, NodeState::Up), (3, NodeState::Down), (4, NodeState::Out)];
         let nodes = states.into_iter().map(|(id, state)| (NodeId(id), node(state))).collect();
-        let mut context = PassContext { layouts: Arc::new([layout]), nodes, ..PassContext::empty() };
+        let mut context =
+            PassContext { layouts: Arc::new([layout]), nodes, ..PassContext::empty() };
         let cluster = |epoch, states: [NodeState; 3]| {
             let node = |(id, state)| ClusterNode { state, ..ClusterNode::unknown(NodeId(id)) };
-            ClusterView { epoch: Epoch(epoch), nodes: (1..).zip(states).map(node).collect(), leader: None }
+            ClusterView {
+                epoch: Epoch(epoch),
+                nodes: (1..).zip(states).map(node).collect(),
+                leader: None,
+            }
         };
-        assert!(context.is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Draining, NodeState::Down])));
-        assert!(!context.is_up_to_date(&cluster(5, [NodeState::Up, NodeState::Up, NodeState::Down])));
         assert!(
-            !context.is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Suspect, NodeState::Down])),
+            context
+                .is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Draining, NodeState::Down]))
+        );
+        assert!(
+            !context.is_up_to_date(&cluster(5, [NodeState::Up, NodeState::Up, NodeState::Down]))
+        );
+        assert!(
+            !context
+                .is_up_to_date(&cluster(4, [NodeState::Up, NodeState::Suspect, NodeState::Down])),
             "whoever reads from it waits"
         );
         assert!(!context.is_up_to_date(&cluster(4, [NodeState::Up; 3])), "it has what others lack");
@@ -394,7 +439,11 @@ mod tests {
     fn only_nodes_with_slots_count_as_unavailable() {
         let is_away = |states: [NodeState; 2], with_slots| {
             let nodes = (1..).zip(states).map(|(id, state)| (NodeId(id), node(state))).collect();
-            PassContext { nodes, ..PassContext::empty() }.has_unavailable_node(&layout(1, &[1, 2], with_slots))
+            PassContext { nodes, ..PassContext::empty() }.has_unavailable_node(&layout(
+                1,
+                &[1, 2],
+                with_slots,
+            ))
         };
         assert!(!is_away([NodeState::Up, NodeState::Up], 2));
         assert!(is_away([NodeState::Up, NodeState::Down], 2));

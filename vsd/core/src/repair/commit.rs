@@ -73,7 +73,9 @@ impl<S: NodeHost> Repairer<S> {
         // there may be a newer layout since the survey
         let Some((now, state)) = self.load_context().await? else { return Ok(false) };
         let Some(asset) = state.view().asset(id)? else { return Ok(false) };
-        let Some(subject) = AssetPlacement::new(&now, &state.view(), &asset)? else { return Ok(false) };
+        let Some(subject) = AssetPlacement::new(&now, &state.view(), &asset)? else {
+            return Ok(false);
+        };
         // parts never change, and the queries take long
         drop(state);
         let to = subject.target_index(&now);
@@ -92,8 +94,11 @@ impl<S: NodeHost> Repairer<S> {
                 }
                 return Ok(false);
             };
-            let Some(part) = load_part(&self.host.local_state(), &asset, names[at])? else { return Ok(false) };
-            let PartLocations { all, mut to_verify } = PartLocations::of(&subject, &asset, &part, to);
+            let Some(part) = load_part(&self.host.local_state(), &asset, names[at])? else {
+                return Ok(false);
+            };
+            let PartLocations { all, mut to_verify } =
+                PartLocations::of(&subject, &asset, &part, to);
             if step == VerifyStep::Recheck(at) {
                 let report = now.query_chunks(&self.host, id, all.iter().copied(), false).await;
                 if !all.iter().all(|pair| is_stored(&report, pair)) {
@@ -109,18 +114,24 @@ impl<S: NodeHost> Repairer<S> {
                 continue;
             }
             let report = now.query_chunks(&self.host, id, to_verify.iter().copied(), true).await;
-            let (read, left): (Vec<_>, Vec<_>) = to_verify.into_iter().partition(|pair| is_stored(&report, pair));
+            let (read, left): (Vec<_>, Vec<_>) =
+                to_verify.into_iter().partition(|pair| is_stored(&report, pair));
             read.into_iter().for_each(|(node, chunk)| verified.lock().insert(id, node, chunk));
             if !left.is_empty() || cluster_fingerprint(&self.host) != seen {
                 return Ok(false);
             }
         }
-        let placed =
-            Command::AssetPlaced { asset: id, version: asset.version, epoch: target.epoch, term: context.term };
+        let placed = Command::AssetPlaced {
+            asset: id,
+            version: asset.version,
+            epoch: target.epoch,
+            term: context.term,
+        };
         match self.host.propose(placed).await?.into_result() {
             Ok(_) => {
                 verified.lock().forget(id);
-                self.host.on_event(RepairEvent::PlacementCommitted { asset: id, epoch: target.epoch });
+                self.host
+                    .on_event(RepairEvent::PlacementCommitted { asset: id, epoch: target.epoch });
                 Ok(true)
             }
             Err(refused) => {
@@ -138,11 +149,18 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<(), Unavailable> {
         let asset = self.host.local_state().view().asset(id)?;
         let Some(asset) = asset.filter(|asset| asset.damaged != damaged) else { return Ok(()) };
-        let command = Command::AssetDamaged { asset: id, version: asset.version, damaged, term: context.term };
+        let command = Command::AssetDamaged {
+            asset: id,
+            version: asset.version,
+            damaged,
+            term: context.term,
+        };
         match self.host.propose(command).await?.into_result() {
             Ok(_) if damaged => self.host.on_event(RepairEvent::AssetDamaged(id)),
             Ok(_) => self.host.on_event(RepairEvent::AssetRecovered(id)),
-            Err(refused) => self.host.on_event(RepairEvent::DamageRefused { asset: id, refused: &refused }),
+            Err(refused) => {
+                self.host.on_event(RepairEvent::DamageRefused { asset: id, refused: &refused })
+            }
         }
         Ok(())
     }

@@ -48,7 +48,8 @@ impl<S: NodeHost> Repairer<S> {
             }
             refused.retain(|_, at| self.since(*at) < self.host.timing().node_job_retry);
             let open = |job: &JobRecord| job.is_node_job() && !job.state.is_over();
-            let jobs = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
+            let jobs =
+                self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
             for asset in jobs
                 .iter()
                 .filter(|job| (job.kind, job.state) == (JobKind::Encode, JobState::Running))
@@ -69,19 +70,31 @@ impl<S: NodeHost> Repairer<S> {
     /// The version of a dead worker would keep its asset from moving.
     async fn drop_expired_track(&self, asset: AssetId) -> Result<(), Unavailable> {
         let state = self.host.local_state();
-        let (now, pending) = (state.view().cluster_time()?, state.view().asset(asset)?.and_then(|asset| asset.pending));
-        if let Some(pending) = pending.filter(|pending| pending.lease.is_some_and(|lease| lease.until < now)) {
-            self.host.propose(Command::TrackAbort { asset, version: pending.version, failure: None }).await?;
+        let (now, pending) = (
+            state.view().cluster_time()?,
+            state.view().asset(asset)?.and_then(|asset| asset.pending),
+        );
+        if let Some(pending) =
+            pending.filter(|pending| pending.lease.is_some_and(|lease| lease.until < now))
+        {
+            self.host
+                .propose(Command::TrackAbort { asset, version: pending.version, failure: None })
+                .await?;
         }
         Ok(())
     }
 
     /// Takes the steps that are due, and remembers when a step of a job was refused.
-    async fn advance_node_jobs(&self, refused_at: &mut BTreeMap<JobId, Duration>) -> Result<(), Unavailable> {
+    async fn advance_node_jobs(
+        &self,
+        refused_at: &mut BTreeMap<JobId, Duration>,
+    ) -> Result<(), Unavailable> {
         let Some((context, state)) = self.load_context().await? else { return Ok(()) };
         let steps = next_node_job_steps(state.view())?;
         for step in steps {
-            let (NodeJobStep::Begin(id) | NodeJobStep::End(id) | NodeJobStep::Remove { job: id, .. }) = step;
+            let (NodeJobStep::Begin(id)
+            | NodeJobStep::End(id)
+            | NodeJobStep::Remove { job: id, .. }) = step;
             if refused_at.contains_key(&id) {
                 continue;
             }
@@ -111,9 +124,14 @@ impl<S: NodeHost> Repairer<S> {
 
     /// The next layout without this node; none when the current one does not have it.
     async fn layout_without(&self, node: NodeId) -> Result<Option<Layout>, Unavailable> {
-        let Some(current) = self.host.linearizable_state().await?.view().current_layout()? else { return Ok(None) };
-        let without = self.host.run_blocking(move || next_layout::layout_without(&current, node)).await;
-        without.ok_or_else(|| Unavailable(Failure::new(ErrorCode::Internal, "computing the new layout failed")))
+        let Some(current) = self.host.linearizable_state().await?.view().current_layout()? else {
+            return Ok(None);
+        };
+        let without =
+            self.host.run_blocking(move || next_layout::layout_without(&current, node)).await;
+        without.ok_or_else(|| {
+            Unavailable(Failure::new(ErrorCode::Internal, "computing the new layout failed"))
+        })
     }
 }
 
@@ -140,7 +158,11 @@ pub fn next_node_job_steps(view: View<'_>) -> Result<Vec<NodeJobStep>, TableErro
     steps.filter_map(Result::transpose).collect()
 }
 
-fn next_step_of(view: View<'_>, job: &JobRecord, open: &[JobRecord]) -> Result<Option<NodeJobStep>, TableError> {
+fn next_step_of(
+    view: View<'_>,
+    job: &JobRecord,
+    open: &[JobRecord],
+) -> Result<Option<NodeJobStep>, TableError> {
     let Some(node) = job.node.filter(|_| job.is_node_job()) else { return Ok(None) };
     let waits = open.iter().any(|other| Some(other.id) == job.depends_on);
     let is_empty = || view.first_epoch_placing_on(node).map(|epoch| epoch.is_none());

@@ -58,7 +58,8 @@ impl<S: NodeHost> Repairer<S> {
         let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).map_err(Unavailable::from)?;
         let current = state.view().current_epoch().map_err(Unavailable::from)?.unwrap_or_default();
         drop(state);
-        let open = |about| jobs.iter().find(|job| job.kind == job_kind(about) && !job.state.is_over());
+        let open =
+            |about| jobs.iter().find(|job| job.kind == job_kind(about) && !job.state.is_over());
         let control = |job: &JobRecord, action| Command::JobControl { job: job.id, action };
         let commands: Vec<_> = match order {
             OperatorAction::Pause(about) => match open(about) {
@@ -89,10 +90,12 @@ impl<S: NodeHost> Repairer<S> {
         match order {
             OperatorAction::Pause(ActionTarget::Repair) => status.repair.state = WorkState::Paused,
             OperatorAction::Pause(ActionTarget::Moves) => status.moves.state = WorkState::Paused,
-            OperatorAction::Start(ActionTarget::Repair) | OperatorAction::Resume(ActionTarget::Repair) => {
+            OperatorAction::Start(ActionTarget::Repair)
+            | OperatorAction::Resume(ActionTarget::Repair) => {
                 status.repair.state = WorkState::Running
             }
-            OperatorAction::Start(ActionTarget::Moves) | OperatorAction::Resume(ActionTarget::Moves) => {
+            OperatorAction::Start(ActionTarget::Moves)
+            | OperatorAction::Resume(ActionTarget::Moves) => {
                 status.moves.state = WorkState::Running
             }
             OperatorAction::StopMoves => status.moves.state = WorkState::Idle,
@@ -172,7 +175,12 @@ impl<S: NodeHost> Repairer<S> {
 
     /// Runs until it is dropped.
     pub async fn run(&self) {
-        join3(self.run_repairs().boxed(), self.run_migrations().boxed(), self.run_node_jobs().boxed()).await;
+        join3(
+            self.run_repairs().boxed(),
+            self.run_migrations().boxed(),
+            self.run_node_jobs().boxed(),
+        )
+        .await;
     }
 
     /// Every change is one assignment, so a panic elsewhere leaves it valid.
@@ -203,7 +211,9 @@ impl<S: NodeHost> Repairer<S> {
             let took = self.since(started_at);
             let rest = match ended {
                 Ok(Some(PassOutcome::MoreWork)) => Duration::ZERO,
-                Ok(Some(PassOutcome::Blocked)) => timing.repair_retry.max(took * RETRY_DELAY_FACTOR),
+                Ok(Some(PassOutcome::Blocked)) => {
+                    timing.repair_retry.max(took * RETRY_DELAY_FACTOR)
+                }
                 Ok(Some(PassOutcome::Idle)) => timing.repair_idle.max(took * IDLE_DELAY_FACTOR),
                 Ok(None) => {
                     self.step_down(&mut term);
@@ -232,7 +242,10 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     /// None while this node does not lead.
-    async fn run_pass(&self, term: &mut Option<TermState>) -> Result<Option<PassOutcome>, Unavailable> {
+    async fn run_pass(
+        &self,
+        term: &mut Option<TermState>,
+    ) -> Result<Option<PassOutcome>, Unavailable> {
         let Some((mut context, state)) = self.load_context().await? else { return Ok(None) };
         if term.as_ref().is_none_or(|term| term.number != context.term) {
             *term = Some(TermState::new(&context));
@@ -241,7 +254,8 @@ impl<S: NodeHost> Repairer<S> {
         let started_at = self.host.now();
         context.mark_full(term.recently_full(started_at, self.host.timing().full_node_backoff));
         let failed = term.take_recent_failures(started_at);
-        let survey = Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
+        let survey =
+            Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
         let survey_time = self.since(started_at);
         term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
         // the next steps may take hours
@@ -249,7 +263,8 @@ impl<S: NodeHost> Repairer<S> {
         self.publish_progress(term, &context, &survey).await?;
         let is_stuck = !survey.waiting_for_node.is_empty() || !survey.waiting_for_space.is_empty();
         let mut pass = if is_stuck { PassOutcome::Blocked } else { PassOutcome::Idle };
-        self.has_urgent_repairs.store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
+        self.has_urgent_repairs
+            .store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
         self.confirm_losses(&survey.lost).boxed().await?;
         if !survey.tasks.is_empty() {
             pass = self.execute(term, &context, &survey, survey_time).boxed().await?;
@@ -259,7 +274,10 @@ impl<S: NodeHost> Repairer<S> {
         }
         let seen = cluster_fingerprint(&self.host);
         for (asset, epoch) in &survey.ready_to_place {
-            let placed = self.commit_placement(term.verified.clone(), &context, *asset, *epoch).boxed().await?;
+            let placed = self
+                .commit_placement(term.verified.clone(), &context, *asset, *epoch)
+                .boxed()
+                .await?;
             pass = if placed { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
             // there may be something more urgent now
             if cluster_fingerprint(&self.host) != seen {
@@ -293,7 +311,9 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     /// The cluster and the metadata now; none while this node does not lead.
-    pub(crate) async fn load_context(&self) -> Result<Option<(PassContext, S::State)>, Unavailable> {
+    pub(crate) async fn load_context(
+        &self,
+    ) -> Result<Option<(PassContext, S::State)>, Unavailable> {
         if !self.is_leader() {
             return Ok(None);
         }
@@ -315,12 +335,14 @@ impl<S: NodeHost> Repairer<S> {
         let mut ahead = RemainingTasks::of(survey);
         let (mut moved, mut finished) = (false, 0);
         term.forget_failures();
-        let allowed: Vec<_> = survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
+        let allowed: Vec<_> =
+            survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
         let mut allowed = allowed.into_iter();
         let (mut open, mut running) = (FuturesUnordered::new(), 0);
         loop {
             let started = allowed.by_ref().take(context.concurrency - running);
-            let started: Vec<_> = started.map(|task| self.run_throttled(task, context).boxed()).collect();
+            let started: Vec<_> =
+                started.map(|task| self.run_throttled(task, context).boxed()).collect();
             running += started.len();
             open.extend(started);
             let (task, done) = match open.next().await {
@@ -338,7 +360,8 @@ impl<S: NodeHost> Repairer<S> {
             finished += usize::from(is_done);
             self.record_result(term, task, done);
             if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
-                let placement = self.commit_placement(term.verified.clone(), context, task.asset, epoch);
+                let placement =
+                    self.commit_placement(term.verified.clone(), context, task.asset, epoch);
                 open.push(placement.map(Completion::Placement).boxed());
             }
             let now = self.host.now();
@@ -363,7 +386,13 @@ impl<S: NodeHost> Repairer<S> {
     fn record_result(&self, term: &mut TermState, task: &CopyTask, done: TaskResult) {
         let (now, asset) = (self.host.now(), task.asset);
         for (node, chunk, bytes) in done.written {
-            self.host.on_event(RepairEvent::Copied { purpose: task.kind.purpose(), asset, node, chunk, bytes });
+            self.host.on_event(RepairEvent::Copied {
+                purpose: task.kind.purpose(),
+                asset,
+                node,
+                chunk,
+                bytes,
+            });
             term.written((task.kind, asset), node, chunk, bytes.into(), now);
         }
         match &done.error {
@@ -382,7 +411,13 @@ impl<S: NodeHost> Repairer<S> {
 
     /// Waits until the rate limit allows this many bytes. Rereads the limit, because a pass may take hours.
     pub(crate) async fn acquire_quota(&self, bytes: u64, context: &PassContext) {
-        let rate = || self.host.local_state().view().setting(SettingName::RepairRate).unwrap_or(context.bytes_per_s);
+        let rate = || {
+            self.host
+                .local_state()
+                .view()
+                .setting(SettingName::RepairRate)
+                .unwrap_or(context.bytes_per_s)
+        };
         self.throttle.acquire(&self.host, bytes, rate).await;
     }
 
@@ -395,9 +430,12 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<(), Unavailable> {
         self.publish_status(term, context, survey);
         for job in term.unreported_jobs(self.host.now()) {
-            let put = self.host.propose(Command::JobPut { job: job.clone(), term: context.term }).await?;
+            let put =
+                self.host.propose(Command::JobPut { job: job.clone(), term: context.term }).await?;
             match put.into_result() {
-                Ok(Response::Job { id, state }) => term.job_reported(JobRecord { id, state, ..job }),
+                Ok(Response::Job { id, state }) => {
+                    term.job_reported(JobRecord { id, state, ..job })
+                }
                 Ok(_) => {}
                 Err(refused) => {
                     // the job was ended elsewhere: the next survey opens another if needed

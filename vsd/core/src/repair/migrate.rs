@@ -139,9 +139,9 @@ impl<S: NodeHost> Repairer<S> {
             NextMigration::Idle => {
                 memory.failed.retain(|_, at| self.since(*at) < timing.migration_retry);
                 let pending = |asset| state.view().asset(asset).ok().flatten()?.pending;
-                memory
-                    .pending_since
-                    .retain(|(asset, version), _| pending(*asset).is_some_and(|is| is.version == *version));
+                memory.pending_since.retain(|(asset, version), _| {
+                    pending(*asset).is_some_and(|is| is.version == *version)
+                });
                 return Ok(timing.migration_scan.max(self.since(started_at) * SCAN_DELAY_FACTOR));
             }
             NextMigration::Rescan => return Ok(Duration::ZERO),
@@ -152,15 +152,22 @@ impl<S: NodeHost> Repairer<S> {
         else {
             return Ok(timing.migration_scan);
         };
-        let begin =
-            Command::VersionBegin { asset: asset.id, scheme: desired.scheme, epoch: layout.epoch, term: context.term };
+        let begin = Command::VersionBegin {
+            asset: asset.id,
+            scheme: desired.scheme,
+            epoch: layout.epoch,
+            term: context.term,
+        };
         let started = match self.host.propose(begin).await?.into_result() {
             Ok(started) => started,
             Err(refused) => {
                 memory.failed.insert(asset.id, self.host.now());
                 if let Some(job) = job {
-                    let job =
-                        JobRecord { state: JobState::Failed, description: because(&job.description, &refused), ..*job };
+                    let job = JobRecord {
+                        state: JobState::Failed,
+                        description: because(&job.description, &refused),
+                        ..*job
+                    };
                     self.host.propose(Command::JobPut { job, term: context.term }).await?;
                 }
                 return Err(Failure::from(refused).into());
@@ -170,11 +177,16 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(timing.migration_scan);
         };
         // Never send nodes a log index older than the pending version's: garbage collection could delete its chunks.
-        let Some((context, state)) = self.load_context().await? else { return Ok(timing.migration_scan) };
+        let Some((context, state)) = self.load_context().await? else {
+            return Ok(timing.migration_scan);
+        };
         let pending = PendingVersion { version, scheme, epoch, lease: None };
-        let title = state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
-        let what: String = format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
-        let bytes_total = asset.tracks.iter().map(|track| track.bytes - track.init.len() as u64).sum();
+        let title =
+            state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
+        let what: String =
+            format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
+        let bytes_total =
+            asset.tracks.iter().map(|track| track.bytes - track.init.len() as u64).sum();
         let chunks_total = asset.tracks.iter().map(|track| track.chunks).sum();
         // progress starts at 0 again, because everything is checked again
         let (id, asset_id) = (job.map(|job| job.id).unwrap_or_default(), Some(asset.id));
@@ -230,7 +242,10 @@ impl<S: NodeHost> Migration<'_, S> {
         };
         self.job.state = if committed.is_ok() { JobState::Done } else { JobState::Failed };
         match &committed {
-            Ok(()) => self.repairer.host.on_event(RepairEvent::Migrated { asset: id, scheme: self.pending.scheme }),
+            Ok(()) => self
+                .repairer
+                .host
+                .on_event(RepairEvent::Migrated { asset: id, scheme: self.pending.scheme }),
             Err(why) => {
                 self.job.description = because(&self.job.description, why);
                 let abort = Command::VersionAbort { asset: id, version, term };
@@ -268,16 +283,29 @@ impl<S: NodeHost> Migration<'_, S> {
             if step == VerifyStep::Done {
                 return Ok(());
             }
-            let Some((context, _)) = self.repairer.load_context().await? else { return Err(gone().into()) };
-            let report =
-                context.query_chunks(&self.repairer.host, self.asset.id, self.placed.iter().copied(), false).await;
+            let Some((context, _)) = self.repairer.load_context().await? else {
+                return Err(gone().into());
+            };
+            let report = context
+                .query_chunks(
+                    &self.repairer.host,
+                    self.asset.id,
+                    self.placed.iter().copied(),
+                    false,
+                )
+                .await;
             let state = |(node, chunk): &(NodeId, ChunkHash)| {
-                required_replica(context.node_state(*node), report.status(*node, chunk), context.is_in_layout(*node))
+                required_replica(
+                    context.node_state(*node),
+                    report.status(*node, chunk),
+                    context.is_in_layout(*node),
+                )
             };
             let states: Vec<_> = self.placed.iter().map(state).collect();
             let has_to_wait = step == VerifyStep::GiveUp || states.contains(&ReplicaState::Unknown);
             let is_late = self.repairer.since(started_at)
-                > Duration::from_millis(context.grace_ms) + self.repairer.host.timing().migration_retry;
+                > Duration::from_millis(context.grace_ms)
+                    + self.repairer.host.timing().migration_retry;
             if states.contains(&ReplicaState::Missing) {
                 return Err(gone().into());
             }
@@ -345,7 +373,10 @@ impl<S: NodeHost> Migration<'_, S> {
                     None => {
                         let some: Vec<_> = groups.by_ref().take(self.context.concurrency).collect();
                         if some.is_empty() {
-                            return Err(integrity_failure("a segment lists more chunks than its groups contain").into());
+                            return Err(integrity_failure(
+                                "a segment lists more chunks than its groups contain",
+                            )
+                            .into());
                         }
                         read = self.read(&some).await?.into_iter();
                         continue;
@@ -362,12 +393,21 @@ impl<S: NodeHost> Migration<'_, S> {
     /// The data chunks of these groups, in order.
     async fn read(&self, groups: &[ChunkGroup]) -> Result<Vec<Bytes>, Failure> {
         let (nodes, away) = self.context.readable_and_silent();
-        let known = ReadContext { layouts: self.epochs.layouts(), nodes: &nodes, unavailable: &away, misplaced: &[] };
+        let known = ReadContext {
+            layouts: self.epochs.layouts(),
+            nodes: &nodes,
+            unavailable: &away,
+            misplaced: &[],
+        };
         let read = |group: &ChunkGroup| {
             let (want, group) = ((0..group.data_count).collect::<Vec<_>>(), group.clone());
-            async move { read_group(&self.repairer.host, self.asset.id, &group, &want, &known).await.members }.boxed()
+            async move {
+                read_group(&self.repairer.host, self.asset.id, &group, &want, &known).await.members
+            }
+            .boxed()
         };
-        let read = join_all(groups.iter().map(read)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
+        let read =
+            join_all(groups.iter().map(read)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
         Ok(read.into_iter().flatten().collect())
     }
 
@@ -389,7 +429,8 @@ impl<S: NodeHost> Migration<'_, S> {
             for (no, group, placed) in written {
                 self.placed.extend(placed);
                 self.job.chunks_done += u64::try_from(group.data.len()).unwrap_or(0);
-                self.job.bytes_done += group.data.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
+                self.job.bytes_done +=
+                    group.data.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
                 for part in builder.group_stored(no, group) {
                     self.put_part(part).await?;
                 }
@@ -408,9 +449,11 @@ impl<S: NodeHost> Migration<'_, S> {
         track: &Track,
         group: &GroupData,
     ) -> Result<(u64, StoredGroup, WrittenReplicas), Failure> {
-        let (asset, scheme, name, no) = (self.asset.id, self.pending.scheme, track.name.clone(), group.no);
+        let (asset, scheme, name, no) =
+            (self.asset.id, self.pending.scheme, track.name.clone(), group.no);
         let gathered = group.clone();
-        let encoded = self.repairer.host.run_blocking(move || gathered.encode(asset, &name, scheme)).await;
+        let encoded =
+            self.repairer.host.run_blocking(move || gathered.encode(asset, &name, scheme)).await;
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
         let places = self.layout.nodes_for(&placed.key, placed.width);
         let write = |(place, node): (usize, NodeId)| {
@@ -422,34 +465,58 @@ impl<S: NodeHost> Migration<'_, S> {
         if !(injected!(VersionCommittedAtQuorum) && is_quorum) {
             written.into_iter().collect::<Result<(), _>>()?;
         }
-        let locations = placed.replica_locations(&self.layout).map(|(node, chunk)| (node, chunk.hash)).collect();
+        let locations = placed
+            .replica_locations(&self.layout)
+            .map(|(node, chunk)| (node, chunk.hash))
+            .collect();
         let mut data = placed.members;
         let parity = data.split_off(placed.data_count);
         Ok((no, StoredGroup { data, parity, misplaced: Vec::new() }, locations))
     }
 
     /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while a node restarts.
-    async fn write_member(&self, node: NodeId, chunk: ChunkRef, bytes: Bytes) -> Result<(), Failure> {
+    async fn write_member(
+        &self,
+        node: NodeId,
+        chunk: ChunkRef,
+        bytes: Bytes,
+    ) -> Result<(), Failure> {
         let (host, asset) = (&self.repairer.host, self.asset.id);
         if !self.context.node_state(node).is_up() {
             return Err(Failure::new(ErrorCode::Unreachable, format!("{node} is not up")));
         }
-        let query = ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
+        let query =
+            ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
         let retry_budget = PUT_RETRY_BUDGET.min(Duration::from_millis(self.context.grace_ms));
         let started_at = host.now();
         loop {
             if host.query_chunks(query, &[chunk.hash]).await == [ReplicaState::Stored] {
-                self.repairer.acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.context).await;
+                self.repairer
+                    .acquire_quota(u64::from(chunk.bytes) / FOUND_COST_DIVISOR, &self.context)
+                    .await;
                 return Ok(());
             }
             self.repairer.acquire_quota(chunk.bytes.into(), &self.context).await;
-            match host.put_chunk(node, asset, chunk.hash, bytes.clone(), self.context.log_index, PUT_TIMEOUT).await {
+            match host
+                .put_chunk(
+                    node,
+                    asset,
+                    chunk.hash,
+                    bytes.clone(),
+                    self.context.log_index,
+                    PUT_TIMEOUT,
+                )
+                .await
+            {
                 Ok(()) => break,
                 Err(PutError::Failed(_)) if self.repairer.since(started_at) < retry_budget => {
                     host.sleep(PROGRESS_INTERVAL).await
                 }
                 Err(error) => {
-                    let refused = Failure::new(ErrorCode::Unreachable, format!("{node} did not store a chunk"));
+                    let refused = Failure::new(
+                        ErrorCode::Unreachable,
+                        format!("{node} did not store a chunk"),
+                    );
                     return Err(refused.because(error));
                 }
             }

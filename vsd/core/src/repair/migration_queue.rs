@@ -65,8 +65,10 @@ pub(super) struct MigrationInputs<'a> {
 impl MigrationInputs<'_> {
     /// None when the asset has its desired scheme.
     fn desired_scheme(&self, asset: &AssetRecord) -> Result<Option<DesiredScheme>, TableError> {
-        let (views, nodes) =
-            (total_views(self.view, asset.id)?, self.context.current_layout().map_or(0, Layout::width));
+        let (views, nodes) = (
+            total_views(self.view, asset.id)?,
+            self.context.current_layout().map_or(0, Layout::width),
+        );
         let desired = desired_scheme(asset, views, self.now, &self.policy, nodes);
         Ok(Some(desired).filter(|desired| desired.scheme != asset.scheme))
     }
@@ -88,20 +90,32 @@ impl<S: NodeHost> Repairer<S> {
         let view = state.view();
         let is_open = |job: &JobRecord| job.kind == JobKind::Migrate && !job.state.is_over();
         let open: Vec<_> = view.jobs(None, PAGE_ITEMS_MAX)?.into_iter().filter(is_open).collect();
-        let is_away = context.current_layout().is_some_and(|layout| context.has_unavailable_node(layout));
+        let is_away =
+            context.current_layout().is_some_and(|layout| context.has_unavailable_node(layout));
         if is_away {
             // these nodes may be the reason for the failures: retry as soon as all are up
             memory.failed.clear();
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
-        let is_blocked = is_paused || context.has_full_node() || is_away || self.has_urgent_repairs.load(Relaxed);
-        let (policy, now, drop_delay_ms) =
-            (RedundancyPolicy::from_settings(view)?, view.cluster_time()?, view.setting(SettingName::DropDelay)?);
-        let inputs = MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked };
+        let is_blocked = is_paused
+            || context.has_full_node()
+            || is_away
+            || self.has_urgent_repairs.load(Relaxed);
+        let (policy, now, drop_delay_ms) = (
+            RedundancyPolicy::from_settings(view)?,
+            view.cluster_time()?,
+            view.setting(SettingName::DropDelay)?,
+        );
+        let inputs =
+            MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked };
         for id in inputs.open.iter().filter_map(|job| job.asset) {
-            let is_due = memory.failed.get(&id).is_none_or(|at| self.since(*at) >= self.host.timing().migration_retry);
+            let is_due = memory
+                .failed
+                .get(&id)
+                .is_none_or(|at| self.since(*at) >= self.host.timing().migration_retry);
             if let Some(asset) = view.asset(id)?
-                && let Some(next) = self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
+                && let Some(next) =
+                    self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
             {
                 return Ok(next);
             }
@@ -121,7 +135,9 @@ impl<S: NodeHost> Repairer<S> {
             };
             for asset in page {
                 let is_due = !memory.failed.contains_key(&asset.id);
-                if let Some(next) = self.consider(&inputs, asset, is_due, &mut memory.pending_since).await? {
+                if let Some(next) =
+                    self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
+                {
                     return Ok(next);
                 }
             }
@@ -150,7 +166,8 @@ impl<S: NodeHost> Repairer<S> {
             if stays {
                 return Ok(None);
             }
-            let abort = Command::VersionAbort { asset: asset.id, version, term: inputs.context.term };
+            let abort =
+                Command::VersionAbort { asset: asset.id, version, term: inputs.context.term };
             let aborted = self.host.propose(abort).await?.into_result();
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
@@ -170,10 +187,13 @@ impl<S: NodeHost> Repairer<S> {
         asset: &AssetRecord,
         pending: PendingVersion,
     ) -> Result<bool, TableError> {
-        let is_desired = inputs.desired_scheme(asset)?.is_some_and(|desired| desired.scheme == pending.scheme);
-        let is_current = inputs.context.current_layout().is_some_and(|layout| layout.epoch == pending.epoch);
+        let is_desired =
+            inputs.desired_scheme(asset)?.is_some_and(|desired| desired.scheme == pending.scheme);
+        let is_current =
+            inputs.context.current_layout().is_some_and(|layout| layout.epoch == pending.epoch);
         let epochs = inputs.context.layouts_since(asset.placement_epoch);
-        let placement = epochs.iter().flat_map(LayoutHistory::layouts).flat_map(|layout| &layout.nodes);
+        let placement =
+            epochs.iter().flat_map(LayoutHistory::layouts).flat_map(|layout| &layout.nodes);
         let is_urgent = self.has_urgent_repairs.load(Relaxed)
             && first_down_node(&self.host, placement.map(|node| node.id)).is_some();
         Ok(inputs.is_blocked && is_desired && is_current && !is_urgent)
@@ -196,8 +216,11 @@ impl<S: NodeHost> Repairer<S> {
             } else {
                 (JobState::Done, "no scheme change is needed now")
             };
-            let job =
-                JobRecord { state, log: vec![(self.host.wall_ms(), JobNote::Text(line.to_owned()))], ..job.clone() };
+            let job = JobRecord {
+                state,
+                log: vec![(self.host.wall_ms(), JobNote::Text(line.to_owned()))],
+                ..job.clone()
+            };
             self.host.propose(Command::JobPut { job, term: inputs.context.term }).await?;
         }
         Ok(())

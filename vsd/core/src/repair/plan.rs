@@ -77,12 +77,21 @@ fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool)
 /// are removed or being removed do not count in the current one; draining nodes do, so data that fits nowhere else
 /// stays. The target must fit enough members for a read: an asset on too few nodes waits until its scheme changes.
 #[must_use]
-pub fn target_layout(scheme: Scheme, layouts: &[Layout], state_of: impl Fn(NodeId) -> NodeState) -> Option<&Layout> {
+pub fn target_layout(
+    scheme: Scheme,
+    layouts: &[Layout],
+    state_of: impl Fn(NodeId) -> NodeState,
+) -> Option<&Layout> {
     let (since, newest) = (layouts.first()?, layouts.last()?);
-    let is_leaving = |id| newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out);
+    let is_leaving = |id| {
+        newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out)
+    };
     let needed =
-        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_leaving(id)).max(scheme.data_count());
-    let has_room = |layout: &&Layout| usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed;
+        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_leaving(id))
+            .max(scheme.data_count());
+    let has_room = |layout: &&Layout| {
+        usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed
+    };
     layouts.iter().rev().find(has_room).or(Some(since))
 }
 
@@ -113,7 +122,8 @@ impl GroupPlacement<'_> {
         let layouts = [self.placed_layout, self.target].into_iter().chain(self.fallback_layout);
         let placed = layouts.flat_map(|layout| self.group.replica_locations(layout));
         let handoffs = self.handoffs();
-        let mut queries: Vec<_> = placed.map(|(node, chunk)| (node, chunk.hash)).chain(handoffs).collect();
+        let mut queries: Vec<_> =
+            placed.map(|(node, chunk)| (node, chunk.hash)).chain(handoffs).collect();
         queries.sort_unstable();
         queries.dedup();
         queries
@@ -128,8 +138,9 @@ impl GroupPlacement<'_> {
         state_of: impl Fn(NodeId) -> NodeState,
         held: impl Fn(NodeId, &ChunkHash) -> ReplicaState,
     ) -> RepairPlan {
-        let good =
-            |node: NodeId, chunk: &ChunkHash| state_of(node).is_up() && held(node, chunk) == ReplicaState::Stored;
+        let good = |node: NodeId, chunk: &ChunkHash| {
+            state_of(node).is_up() && held(node, chunk) == ReplicaState::Stored
+        };
         let reach = self.reachable_replicas(&good);
         let mut plan = RepairPlan {
             health: match () {
@@ -151,9 +162,12 @@ impl GroupPlacement<'_> {
                 ReplicaState::Unknown => plan.waiting_for.push(node),
             }
         }
-        if let Some(fallback) = self.fallback_layout.filter(|_| !plan.waiting_for.is_empty() && !reach.is_whole) {
+        if let Some(fallback) =
+            self.fallback_layout.filter(|_| !plan.waiting_for.is_empty() && !reach.is_whole)
+        {
             let lacks = |node, chunk: &ChunkHash| {
-                state_of(node).is_up() && matches!(held(node, chunk), ReplicaState::Missing | ReplicaState::Damaged)
+                state_of(node).is_up()
+                    && matches!(held(node, chunk), ReplicaState::Missing | ReplicaState::Damaged)
             };
             for (place, (node, chunk)) in self.group.replica_locations(fallback).enumerate() {
                 let write = (node, self.group.member_at(place));
@@ -171,8 +185,14 @@ impl GroupPlacement<'_> {
         up: &[NodeId],
         held: impl Fn(NodeId, &ChunkHash) -> ReplicaState,
     ) -> Recoverability {
-        let is_stored = |member: &&ChunkRef| up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored);
-        let mut report = self.group.members.iter().flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
+        let is_stored = |member: &&ChunkRef| {
+            up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored)
+        };
+        let mut report = self
+            .group
+            .members
+            .iter()
+            .flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
         match self.group.members.iter().filter(is_stored).count() {
             members if members >= self.group.data_count => Recoverability::Yes,
             _ if report.any(|held| held == ReplicaState::Unknown) => Recoverability::Unknown,
@@ -183,9 +203,13 @@ impl GroupPlacement<'_> {
     /// The reachable replicas. A chunk counts once for each node that has it, because it may be the member of several
     /// locations: all members of a replicated group are the same chunk, and so are those of a stripe of one chunk.
     fn reachable_replicas(&self, good: &impl Fn(NodeId, &ChunkHash) -> bool) -> ReachableReplicas {
-        let reachable: Vec<_> =
-            self.replicas_to_query().into_iter().filter(|(node, chunk)| good(*node, chunk)).collect();
-        let holders = |chunk: &ChunkHash| reachable.iter().filter(|(_, other)| other == chunk).count();
+        let reachable: Vec<_> = self
+            .replicas_to_query()
+            .into_iter()
+            .filter(|(node, chunk)| good(*node, chunk))
+            .collect();
+        let holders =
+            |chunk: &ChunkHash| reachable.iter().filter(|(_, other)| other == chunk).count();
         let mut places: BTreeMap<ChunkHash, usize> = BTreeMap::new();
         self.group
             .replica_locations(self.placed_layout)
@@ -205,9 +229,10 @@ impl GroupPlacement<'_> {
     pub fn replicas_to_verify(&self) -> Vec<(NodeId, ChunkHash)> {
         let since: Vec<_> = self.group.replica_locations(self.placed_layout).collect();
         let differs = |place: usize, node: NodeId, chunk: &ChunkHash| match since.get(place) {
-            Some((before, _)) if *before == node => {
-                self.misplaced.iter().any(|misplaced| (misplaced.chunk, misplaced.location) == (*chunk, node))
-            }
+            Some((before, _)) if *before == node => self
+                .misplaced
+                .iter()
+                .any(|misplaced| (misplaced.chunk, misplaced.location) == (*chunk, node)),
             _ => true,
         };
         let placed: Vec<_> = self.group.replica_locations(self.target).collect();
@@ -251,7 +276,8 @@ mod tests {
 
     #[test]
     fn target_is_the_newest_layout_with_enough_nodes() {
-        let layouts = [layout(1, &[1, 2, 3, 4, 5]), layout(2, &[1, 2, 3, 4, 6]), layout(3, &[1, 2, 3, 4])];
+        let layouts =
+            [layout(1, &[1, 2, 3, 4, 5]), layout(2, &[1, 2, 3, 4, 6]), layout(3, &[1, 2, 3, 4])];
         let up = |_| NodeState::Up;
         let chosen = |scheme| target_layout(scheme, &layouts, up).map(|layout| layout.epoch);
         assert_eq!(chosen(Scheme::Erasure { data: 3, parity: 2 }), Some(Epoch(2)));
@@ -269,7 +295,10 @@ mod tests {
             Some(Epoch(1)),
             "two members give nothing"
         );
-        assert_eq!(target_layout(Scheme::Replicate(3), &few, gone).map(|l| l.epoch), Some(Epoch(2)));
+        assert_eq!(
+            target_layout(Scheme::Replicate(3), &few, gone).map(|l| l.epoch),
+            Some(Epoch(2))
+        );
     }
 
     #[test]
@@ -284,9 +313,17 @@ mod tests {
                 fallback_layout: None,
                 misplaced: &[],
             };
-            placement.replicas_to_verify().into_iter().map(|(node, _)| node.0).collect::<BTreeSet<_>>()
+            placement
+                .replicas_to_verify()
+                .into_iter()
+                .map(|(node, _)| node.0)
+                .collect::<BTreeSet<_>>()
         };
-        assert_eq!(to_verify(&[1, 2, 3], &[1, 2, 4]), [4].into(), "the third copy is on another node");
+        assert_eq!(
+            to_verify(&[1, 2, 3], &[1, 2, 4]),
+            [4].into(),
+            "the third copy is on another node"
+        );
         assert_eq!(to_verify(&[1, 2], &[1]), [1].into(), "the only copy there will be");
         assert_eq!(to_verify(&[1, 2, 3], &[1, 2]), [1, 2].into());
         assert_eq!(to_verify(&[1], &[1, 2]), [2].into());
@@ -305,19 +342,30 @@ mod tests {
             target_layout(scheme, &layouts, up).map(|layout| layout.epoch)
         };
         let (old, new) = (Some(Epoch(1)), Some(Epoch(2)));
-        for (scheme, nodes) in [(Scheme::ERASURE_CODED, 6), (Scheme::REPLICATED, 4), (Scheme::Replicate(2), 3)] {
+        for (scheme, nodes) in
+            [(Scheme::ERASURE_CODED, 6), (Scheme::REPLICATED, 4), (Scheme::Replicate(2), 3)]
+        {
             let ids: Vec<u64> = (1..=nodes).collect();
             for desired in [DesiredState::Draining, DesiredState::Out] {
-                assert_eq!(placed(scheme, &ids, desired), new, "{scheme} on {nodes}, one {desired:?}");
+                assert_eq!(
+                    placed(scheme, &ids, desired),
+                    new,
+                    "{scheme} on {nodes}, one {desired:?}"
+                );
             }
-            assert_eq!(placed(scheme, &ids[1..], DesiredState::Draining), old, "{scheme} on one fewer");
+            assert_eq!(
+                placed(scheme, &ids[1..], DesiredState::Draining),
+                old,
+                "{scheme} on one fewer"
+            );
             assert_eq!(placed(scheme, &ids[1..], DesiredState::Out), new, "its operator named it");
         }
         let (since, target) = (
             layout_with(1, &[1, 2, 3, 4, 5, 6], DesiredState::In),
             layout_with(2, &[1, 2, 3, 4, 5, 6], DesiredState::Draining),
         );
-        let groups = (0..200).map(|stripe| ChunkGroup { key: Hash::of(&[stripe]), ..self::stripe() });
+        let groups =
+            (0..200).map(|stripe| ChunkGroup { key: Hash::of(&[stripe]), ..self::stripe() });
         for group in groups {
             let placement = GroupPlacement {
                 group: &group,
@@ -326,9 +374,14 @@ mod tests {
                 fallback_layout: None,
                 misplaced: &[],
             };
-            let before: BTreeSet<_> = group.replica_locations(&since).map(|(node, chunk)| (node, chunk.hash)).collect();
+            let before: BTreeSet<_> =
+                group.replica_locations(&since).map(|(node, chunk)| (node, chunk.hash)).collect();
             let held = |node, chunk: &ChunkHash| {
-                if before.contains(&(node, *chunk)) { ReplicaState::Stored } else { ReplicaState::Missing }
+                if before.contains(&(node, *chunk)) {
+                    ReplicaState::Stored
+                } else {
+                    ReplicaState::Missing
+                }
             };
             let plan = placement.plan_repair(up, held);
             assert_eq!((plan.health, plan.waiting_for.len()), (GroupHealth::Healthy, 0));
@@ -344,7 +397,8 @@ mod tests {
         let (first, newest) = (layout(1, &[1, 2, 3]), layout(2, &[4, 5]));
         let mut holders: BTreeSet<_> = [1, 2, 3].into();
         for dead in 1..=3 {
-            let state_of = |node: NodeId| if node.0 <= dead { NodeState::Down } else { NodeState::Up };
+            let state_of =
+                |node: NodeId| if node.0 <= dead { NodeState::Down } else { NodeState::Up };
             let held = |node: NodeId, _: &ChunkHash| match state_of(node) {
                 NodeState::Up if holders.contains(&node.0) => ReplicaState::Stored,
                 NodeState::Up => ReplicaState::Missing,
@@ -359,7 +413,10 @@ mod tests {
                 misplaced: &[],
             };
             let plan = placement.plan_repair(state_of, held);
-            assert!(plan.health != GroupHealth::Missing && !plan.waiting_for.is_empty(), "{dead} dead: {plan:?}");
+            assert!(
+                plan.health != GroupHealth::Missing && !plan.waiting_for.is_empty(),
+                "{dead} dead: {plan:?}"
+            );
             holders.extend(plan.writes.iter().map(|(node, _)| node.0));
         }
         let placement = GroupPlacement {

@@ -45,7 +45,8 @@ impl Default for TaskLimit {
 impl TaskLimit {
     /// For the pass after one that finished so many tasks in `work_time`.
     pub(crate) fn after(survey_time: Duration, finished: usize, work_time: Duration) -> Self {
-        let tasks = finished as u128 * WORK_PER_SURVEY * survey_time.as_micros() / work_time.as_micros().max(1);
+        let tasks = finished as u128 * WORK_PER_SURVEY * survey_time.as_micros()
+            / work_time.as_micros().max(1);
         Self(usize::try_from(tasks).unwrap_or(TASKS_MAX).clamp(TASKS_MIN, TASKS_MAX))
     }
 
@@ -93,7 +94,11 @@ impl TaskPriority {
 
 /// Sorts the tasks and keeps `max` of them; returns the others. Called now and then while tasks come in, it keeps the
 /// same ones.
-pub fn keep_most_urgent<T>(tasks: &mut Vec<T>, max: usize, rank: impl Fn(&T) -> TaskPriority) -> Vec<T> {
+pub fn keep_most_urgent<T>(
+    tasks: &mut Vec<T>,
+    max: usize,
+    rank: impl Fn(&T) -> TaskPriority,
+) -> Vec<T> {
     tasks.sort_by_cached_key(&rank);
     let mut have = [0; KINDS];
     tasks.iter().for_each(|task| have[rank(task).kind()] += 1);
@@ -150,8 +155,10 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         let last_began = std::mem::replace(&mut self.pass_began, now);
         self.repair_waits_since = None;
         let ago = |failed: &FailedTask| now.saturating_sub(failed.at);
-        self.failed.retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * RETRY_AFTER_MAX);
-        let is_recent = |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
+        self.failed
+            .retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * RETRY_AFTER_MAX);
+        let is_recent =
+            |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
         self.failed.iter().filter(|(_, failed)| is_recent(failed)).map(|(name, _)| *name).collect()
     }
 
@@ -159,7 +166,8 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         if self.failed.len() >= FAILED_TASKS_MAX {
             self.failed.clear();
         }
-        let again_after = self.failed.get(&name).map_or(RETRY_AFTER_MIN, |failed| failed.backoff * 2);
+        let again_after =
+            self.failed.get(&name).map_or(RETRY_AFTER_MIN, |failed| failed.backoff * 2);
         self.failed.insert(name, FailedTask { at: now, backoff: again_after.min(RETRY_AFTER_MAX) });
         if class == TaskClass::Repair {
             self.repair_waits_since.get_or_insert(now);

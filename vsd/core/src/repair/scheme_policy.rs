@@ -72,7 +72,12 @@ pub struct ErasureDeferral {
 
 impl fmt::Display for ErasureDeferral {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "erasure deferred: {} nodes needed, {} up", Scheme::ERASURE_CODED.width(), self.nodes)
+        write!(
+            f,
+            "erasure deferred: {} nodes needed, {} up",
+            Scheme::ERASURE_CODED.width(),
+            self.nodes
+        )
     }
 }
 
@@ -94,7 +99,9 @@ pub struct SchemeFacts {
 }
 
 impl From<&AssetRecord> for SchemeFacts {
-    fn from(&AssetRecord { scheme, redundancy, created_at, no_migration_until, .. }: &AssetRecord) -> Self {
+    fn from(
+        &AssetRecord { scheme, redundancy, created_at, no_migration_until, .. }: &AssetRecord,
+    ) -> Self {
         Self { scheme, redundancy, created_at, no_migration_until }
     }
 }
@@ -120,8 +127,11 @@ pub fn temperature(
         return (Temperature::Hot, SchemeReason::New);
     }
     // limits in the wrong order count as one
-    let limit =
-        if asset.scheme.is_erasure_coded() { policy.hot_views } else { policy.cold_views.min(policy.hot_views) };
+    let limit = if asset.scheme.is_erasure_coded() {
+        policy.hot_views
+    } else {
+        policy.cold_views.min(policy.hot_views)
+    };
     (if views > limit { Temperature::Hot } else { Temperature::Cold }, SchemeReason::Views(views))
 }
 
@@ -136,7 +146,11 @@ pub fn desired_scheme(
 ) -> DesiredScheme {
     let asset = asset.into();
     if now < asset.no_migration_until {
-        return DesiredScheme { scheme: asset.scheme, reason: SchemeReason::Cancelled, deferred: None };
+        return DesiredScheme {
+            scheme: asset.scheme,
+            reason: SchemeReason::Cancelled,
+            deferred: None,
+        };
     }
     let (scheme, why) = match asset.redundancy {
         Redundancy::Replicate(copies) => (Scheme::Replicate(copies), SchemeReason::Requested),
@@ -152,7 +166,11 @@ pub fn desired_scheme(
     if asset.scheme.is_erasure_coded() {
         return DesiredScheme { scheme: asset.scheme, reason: why, deferred: None };
     }
-    DesiredScheme { scheme: Scheme::REPLICATED, reason: why, deferred: Some(ErasureDeferral { nodes: layout_nodes }) }
+    DesiredScheme {
+        scheme: Scheme::REPLICATED,
+        reason: why,
+        deferred: Some(ErasureDeferral { nodes: layout_nodes }),
+    }
 }
 
 #[cfg(test)]
@@ -160,7 +178,8 @@ mod tests {
     use super::*;
     use crate::meta::test::{TestMeta, begin, video_id};
 
-    const POLICY: RedundancyPolicy = RedundancyPolicy { hot_views: 1_000, cold_views: 800, min_age_ms: 24 * 3_600_000 };
+    const POLICY: RedundancyPolicy =
+        RedundancyPolicy { hot_views: 1_000, cold_views: 800, min_age_ms: 24 * 3_600_000 };
     const OLD: ClusterTime = ClusterTime(POLICY.min_age_ms);
     const YOUNG: ClusterTime = ClusterTime(POLICY.min_age_ms - 1);
 
@@ -191,14 +210,19 @@ mod tests {
             let found = auto(scheme, views, now);
             assert_eq!((found.scheme, found.deferred), (desired, None), "{scheme} {views} {now:?}");
         }
-        assert_eq!([auto(hot, 0, YOUNG).reason, auto(hot, 7, OLD).reason], [SchemeReason::New, SchemeReason::Views(7)]);
+        assert_eq!(
+            [auto(hot, 0, YOUNG).reason, auto(hot, 7, OLD).reason],
+            [SchemeReason::New, SchemeReason::Views(7)]
+        );
     }
 
     #[test]
     fn swapped_limits_do_not_cause_flapping() {
         let policy = RedundancyPolicy { hot_views: 10, cold_views: 20, ..POLICY };
         for views in 0..30 {
-            let next = |scheme| desired_scheme(&asset(scheme, Redundancy::Auto), views, OLD, &policy, 5).scheme;
+            let next = |scheme| {
+                desired_scheme(&asset(scheme, Redundancy::Auto), views, OLD, &policy, 5).scheme
+            };
             let first = next(Scheme::REPLICATED);
             assert_eq!(next(first), first, "{views}");
         }
@@ -206,16 +230,19 @@ mod tests {
 
     #[test]
     fn requested_redundancy_wins() {
-        let desired =
-            |redundancy, views| desired_scheme(&asset(Scheme::REPLICATED, redundancy), views, YOUNG, &POLICY, 5);
-        let queries = |scheme| DesiredScheme { scheme, reason: SchemeReason::Requested, deferred: None };
+        let desired = |redundancy, views| {
+            desired_scheme(&asset(Scheme::REPLICATED, redundancy), views, YOUNG, &POLICY, 5)
+        };
+        let queries =
+            |scheme| DesiredScheme { scheme, reason: SchemeReason::Requested, deferred: None };
         assert_eq!(desired(Redundancy::Erasure, u64::MAX), queries(Scheme::ERASURE_CODED));
         assert_eq!(desired(Redundancy::Replicate(2), 0), queries(Scheme::Replicate(2)));
     }
 
     #[test]
     fn erasure_coding_is_deferred_on_too_few_nodes() {
-        let desired = |scheme| desired_scheme(&asset(scheme, Redundancy::Erasure), 0, OLD, &POLICY, 3);
+        let desired =
+            |scheme| desired_scheme(&asset(scheme, Redundancy::Erasure), 0, OLD, &POLICY, 3);
         let replicated = desired(Scheme::Replicate(1));
         assert_eq!(replicated.scheme, Scheme::REPLICATED);
         let report = replicated.deferred.map(|deferred| deferred.to_string());
@@ -225,7 +252,13 @@ mod tests {
             (Scheme::ERASURE_CODED, None),
             "it stays"
         );
-        let copies = desired_scheme(&asset(Scheme::ERASURE_CODED, Redundancy::Replicate(3)), 0, OLD, &POLICY, 3);
+        let copies = desired_scheme(
+            &asset(Scheme::ERASURE_CODED, Redundancy::Replicate(3)),
+            0,
+            OLD,
+            &POLICY,
+            3,
+        );
         assert_eq!((copies.scheme, copies.deferred), (Scheme::REPLICATED, None));
     }
 

@@ -28,7 +28,12 @@ impl Default for WriteThrottle {
 }
 
 impl WriteThrottle {
-    pub(crate) async fn acquire(&self, host: &impl NodeHost, bytes: u64, bytes_per_s: impl Fn() -> u64 + Send + Sync) {
+    pub(crate) async fn acquire(
+        &self,
+        host: &impl NodeHost,
+        bytes: u64,
+        bytes_per_s: impl Fn() -> u64 + Send + Sync,
+    ) {
         loop {
             let bytes_per_s = bytes_per_s();
             let wait = {

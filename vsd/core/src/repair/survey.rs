@@ -130,8 +130,10 @@ impl<'a> AssetPlacement<'a> {
     /// The index of the [target layout](plan::target_layout) among its layouts.
     pub(crate) fn target_index(&self, context: &PassContext) -> usize {
         let layouts = self.epochs.layouts();
-        let target = plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
-        let at = target.and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
+        let target =
+            plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
+        let at = target
+            .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
         at.filter(|_| self.is_placeable()).unwrap_or(0)
     }
 }
@@ -153,7 +155,10 @@ pub(crate) async fn asset_page<S: NodeHost>(
 /// Tracks and numbers of all parts of an asset.
 pub(crate) fn part_ids(asset: &AssetRecord) -> impl Iterator<Item = (usize, u32)> + use<> {
     let counts: Vec<_> = asset.tracks.iter().map(|track| track.parts.len()).collect();
-    counts.into_iter().enumerate().flat_map(|(track, parts)| (0..).take(parts).map(move |no| (track, no)))
+    counts
+        .into_iter()
+        .enumerate()
+        .flat_map(|(track, parts)| (0..).take(parts).map(move |no| (track, no)))
 }
 
 /// A part of the current version; none when the asset has changed meanwhile.
@@ -176,7 +181,8 @@ async fn search_all_nodes(
     placements: &[GroupPlacement<'_>],
     plans: &mut [RepairPlan],
 ) -> bool {
-    let missing = placements.iter().zip(plans).filter(|(_, plan)| plan.health == GroupHealth::Missing);
+    let missing =
+        placements.iter().zip(plans).filter(|(_, plan)| plan.health == GroupHealth::Missing);
     let missing: Vec<_> = missing.collect();
     if missing.is_empty() || context.awaits_node() {
         return false;
@@ -254,32 +260,43 @@ impl Survey {
         let asset = subject.asset;
         let layouts = subject.epochs.layouts();
         let to = subject.target_index(context);
-        let mut seen =
-            AssetFindings { settled: true, readable: true, is_lost: false, can_finish: true, tasks: Vec::new() };
+        let mut seen = AssetFindings {
+            settled: true,
+            readable: true,
+            is_lost: false,
+            can_finish: true,
+            tasks: Vec::new(),
+        };
         // a newer layout that is no target yet still has better locations than a node that is gone
         let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
         for name in part_ids(asset) {
             let Some(part) = load_part(state, asset, name)? else { return Ok(()) };
             let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
-            let misplaced: Vec<_> = groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
-            let placements = groups.iter().zip(&misplaced).map(|(group, misplaced)| GroupPlacement {
-                group,
-                placed_layout: &layouts[0],
-                target: &layouts[to],
-                fallback_layout: fallback,
-                misplaced,
-            });
+            let misplaced: Vec<_> =
+                groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
+            let placements =
+                groups.iter().zip(&misplaced).map(|(group, misplaced)| GroupPlacement {
+                    group,
+                    placed_layout: &layouts[0],
+                    target: &layouts[to],
+                    fallback_layout: fallback,
+                    misplaced,
+                });
             let placements: Vec<_> = placements.collect();
             let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
             let report = context.query_chunks(host, asset.id, queries, false).await;
             let plan_group = |placement: &GroupPlacement<'_>| {
-                placement.plan_repair(|node| context.node_state(node), |node, chunk| report.status(node, chunk))
+                placement.plan_repair(
+                    |node| context.node_state(node),
+                    |node, chunk| report.status(node, chunk),
+                )
             };
             let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
-            seen.is_lost |= search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
+            seen.is_lost |=
+                search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
             let newest = layouts.last().into_iter();
-            for (node, chunk) in
-                newest.flat_map(|newest| groups.iter().flat_map(|group| group.replica_locations(newest)))
+            for (node, chunk) in newest
+                .flat_map(|newest| groups.iter().flat_map(|group| group.replica_locations(newest)))
             {
                 *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
             }
@@ -330,7 +347,9 @@ impl Survey {
         seen.settled &= plan.is_complete();
         seen.readable &= plan.health != GroupHealth::Missing;
         seen.can_finish &= plan.waiting_for.is_empty();
-        plan.waiting_for.iter().for_each(|node| *self.waiting_for_node.entry(*node).or_default() += 1);
+        plan.waiting_for
+            .iter()
+            .for_each(|node| *self.waiting_for_node.entry(*node).or_default() += 1);
         if plan.writes.is_empty() {
             return;
         }
@@ -349,9 +368,13 @@ impl Survey {
         }
         let left = self.remaining.entry(work).or_default();
         plan.writes.iter().for_each(|(_, member)| left.add(group.members[*member].bytes.into()));
-        let (full, writes): (Vec<_>, Vec<_>) = plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
+        let (full, writes): (Vec<_>, Vec<_>) =
+            plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
         for (node, member) in &full {
-            self.waiting_for_space.entry(*node).or_default().add(group.members[*member].bytes.into());
+            self.waiting_for_space
+                .entry(*node)
+                .or_default()
+                .add(group.members[*member].bytes.into());
         }
         // a long asset has more tasks than are kept, and is not complete after them
         let fits = seen.tasks.len() < self.task_limit.get();
@@ -373,7 +396,9 @@ impl Survey {
 
     /// Whether there is a repair that has not failed recently.
     pub(crate) fn is_urgent(&self) -> bool {
-        self.tasks.iter().any(|task| task.class() == TaskClass::Repair && !self.recently_failed.contains(&task.key()))
+        self.tasks.iter().any(|task| {
+            task.class() == TaskClass::Repair && !self.recently_failed.contains(&task.key())
+        })
     }
 
     fn push_task(&mut self, task: CopyTask) {
@@ -390,10 +415,17 @@ impl Survey {
         let rank = |task: &CopyTask| {
             let class = task.class();
             let weight = match class {
-                TaskClass::Repair | TaskClass::Lost => u64::try_from(task.losses_tolerated).unwrap_or(u64::MAX),
+                TaskClass::Repair | TaskClass::Lost => {
+                    u64::try_from(task.losses_tolerated).unwrap_or(u64::MAX)
+                }
                 TaskClass::Move => task.fullness / FULLNESS_STEP,
             };
-            TaskPriority { class, has_failed: failed.contains(&task.key()), weight, asset: task.asset }
+            TaskPriority {
+                class,
+                has_failed: failed.contains(&task.key()),
+                weight,
+                asset: task.asset,
+            }
         };
         for task in keep_most_urgent(&mut self.tasks, self.task_limit.get(), rank) {
             self.placeable_after_tasks.remove(&task.asset);
@@ -408,7 +440,8 @@ mod tests {
     use super::*;
 
     fn task(asset: u64, work: TaskKind, tolerated: usize, fullness: u64) -> CopyTask {
-        let health = if work == TaskKind::Repair { GroupHealth::Degraded } else { GroupHealth::Healthy };
+        let health =
+            if work == TaskKind::Repair { GroupHealth::Degraded } else { GroupHealth::Healthy };
         let chunk = ChunkRef { hash: Hash::of(&asset.to_be_bytes()), bytes: 1 };
         CopyTask {
             asset: AssetId(asset),
@@ -427,7 +460,8 @@ mod tests {
     fn tasks_are_ordered_by_repair_asset_and_target_fullness() {
         let (moves, drain) = (TaskKind::Move, TaskKind::Drain(NodeId(5)));
         let failed_task = task(9, TaskKind::Repair, 0, 0);
-        let mut survey = Survey { recently_failed: [failed_task.key()].into(), ..Survey::default() };
+        let mut survey =
+            Survey { recently_failed: [failed_task.key()].into(), ..Survey::default() };
         let tasks = [
             task(1, moves, 2, 94),
             task(2, drain, 2, 41),
@@ -448,7 +482,8 @@ mod tests {
     fn asset_with_dropped_tasks_is_not_placeable() {
         let finishing = (0..3).map(|asset| (AssetId(asset), Epoch(2))).collect();
         let task_limit = TaskLimit::after(Duration::from_secs(2), 1_000, Duration::from_secs(1));
-        let mut survey = Survey { placeable_after_tasks: finishing, task_limit, ..Survey::default() };
+        let mut survey =
+            Survey { placeable_after_tasks: finishing, task_limit, ..Survey::default() };
         for _ in 0..task_limit.get() {
             survey.push_task(task(1, TaskKind::Move, 2, 0));
         }

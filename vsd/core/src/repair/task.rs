@@ -114,12 +114,16 @@ impl CopyTask {
         let reads_failed = (gathered.corrupt_copies.len() + gathered.unavailable.len()) as u64;
         let members = match gathered.members {
             Ok(members) => want.into_iter().zip(members).collect::<BTreeMap<_, _>>(),
-            Err(failure) => return TaskResult { error: Some(failure), reads_failed, ..TaskResult::default() },
+            Err(failure) => {
+                return TaskResult { error: Some(failure), reads_failed, ..TaskResult::default() };
+            }
         };
         let put = |(node, member): (NodeId, usize)| {
             let (bytes, chunk) = (members[&member].clone(), self.group.members[member]);
             async move {
-                let put = host.put_chunk(node, self.asset, chunk.hash, bytes, context.log_index, PUT_TIMEOUT).await;
+                let put = host
+                    .put_chunk(node, self.asset, chunk.hash, bytes, context.log_index, PUT_TIMEOUT)
+                    .await;
                 put.map(|()| (node, chunk.hash, chunk.bytes)).map_err(|error| (node, error))
             }
         };
@@ -129,7 +133,10 @@ impl CopyTask {
                 Ok(written) => done.written.push(written),
                 Err((node, error)) => {
                     done.full_nodes.extend(matches!(error, PutError::Full(_)).then_some(node));
-                    let failure = Failure::new(ErrorCode::Unreachable, format!("{node} did not store a chunk"));
+                    let failure = Failure::new(
+                        ErrorCode::Unreachable,
+                        format!("{node} did not store a chunk"),
+                    );
                     done.error = Some(failure.because(error));
                 }
             }

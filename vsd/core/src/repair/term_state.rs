@@ -87,8 +87,16 @@ impl TermState {
     }
 
     /// A pass starts, with the jobs in the log and the work that the survey found.
-    pub(crate) fn begin_pass(&mut self, known: Vec<JobRecord>, context: &PassContext, survey: &Survey) {
-        self.jobs = known.into_iter().filter(|job| !job.state.is_over() && TaskKind::of_job(job).is_some()).collect();
+    pub(crate) fn begin_pass(
+        &mut self,
+        known: Vec<JobRecord>,
+        context: &PassContext,
+        survey: &Survey,
+    ) {
+        self.jobs = known
+            .into_iter()
+            .filter(|job| !job.state.is_over() && TaskKind::of_job(job).is_some())
+            .collect();
         self.jobs_reported = self.jobs.clone();
         let mut left: BTreeMap<TaskKind, Amount> = BTreeMap::new();
         for (work, amount) in &survey.remaining {
@@ -101,21 +109,26 @@ impl TermState {
         }
         let blocked = wait_reasons(context, survey).into_iter().next();
         for job in &mut self.jobs {
-            let left = TaskKind::of_job(job).and_then(|work| left.get(&work)).copied().unwrap_or_default();
+            let left =
+                TaskKind::of_job(job).and_then(|work| left.get(&work)).copied().unwrap_or_default();
             job.chunks_total = job.chunks_done + left.chunks;
             job.bytes_total = job.bytes_done + left.bytes;
             // a node is drained only when no layout in use places chunks on it
             if left.is_empty() && job.state == JobState::Running && job.kind != JobKind::Drain {
                 job.state = JobState::Done;
             }
-            if let Some(line) = blocked.as_ref().filter(|_| !left.is_empty()).map(|line| JobNote::Text(line.clone()))
+            if let Some(line) = blocked
+                .as_ref()
+                .filter(|_| !left.is_empty())
+                .map(|line| JobNote::Text(line.clone()))
                 && job.log.last().is_none_or(|(_, last)| *last != line)
             {
                 job.log.push((survey.made_at_ms, line));
             }
         }
         let targets = survey.tasks.iter().flat_map(|task| &task.writes).map(|(node, _)| *node);
-        let awaited: BTreeSet<_> = targets.chain(survey.waiting_for_space.keys().copied()).collect();
+        let awaited: BTreeSet<_> =
+            targets.chain(survey.waiting_for_space.keys().copied()).collect();
         self.refused_for_space.retain(|node| awaited.contains(node));
         let active: HashSet<_> = survey.tasks.iter().map(|task| task.asset).collect();
         let to_place: HashSet<_> = survey.ready_to_place.iter().map(|(asset, _)| *asset).collect();
@@ -136,16 +149,23 @@ impl TermState {
     /// Tasks of a drain job that has ended count as moves.
     fn effective_kind(&self, work: TaskKind) -> TaskKind {
         match work {
-            TaskKind::Drain(_) if self.jobs.iter().all(|job| TaskKind::of_job(job) != Some(work)) => TaskKind::Move,
+            TaskKind::Drain(_)
+                if self.jobs.iter().all(|job| TaskKind::of_job(job) != Some(work)) =>
+            {
+                TaskKind::Move
+            }
             work => work,
         }
     }
 
     /// Whether tasks of this kind may run now. A pause of moves also pauses drains.
     pub(crate) fn is_allowed(&self, work: TaskKind) -> bool {
-        let state_of = |work| self.jobs.iter().find(|job| TaskKind::of_job(job) == Some(work)).map(|job| job.state);
+        let state_of = |work| {
+            self.jobs.iter().find(|job| TaskKind::of_job(job) == Some(work)).map(|job| job.state)
+        };
         let work = self.effective_kind(work);
-        let blocked = matches!(work, TaskKind::Drain(_)) && state_of(TaskKind::Move) == Some(JobState::Paused);
+        let blocked = matches!(work, TaskKind::Drain(_))
+            && state_of(TaskKind::Move) == Some(JobState::Paused);
         state_of(work) == Some(JobState::Running) && !blocked
     }
 
@@ -157,7 +177,13 @@ impl TermState {
         self.failure_reasons.clear();
     }
 
-    pub(crate) fn failed(&mut self, task: &CopyTask, failure: &Failure, full: &[NodeId], now: Duration) {
+    pub(crate) fn failed(
+        &mut self,
+        task: &CopyTask,
+        failure: &Failure,
+        full: &[NodeId],
+        now: Duration,
+    ) {
         self.full_since.extend(full.iter().map(|node| (*node, now)));
         self.refused_for_space.extend(full);
         self.recent_failures.record_failure(task.key(), task.class(), now);
@@ -172,8 +198,14 @@ impl TermState {
     }
 
     /// Whether a failed repair should be retried before this task.
-    pub(crate) fn yields_to_repair(&self, task: &CopyTask, survey_time: Duration, now: Duration) -> bool {
-        task.class() == TaskClass::Move && self.recent_failures.is_repair_retry_due(now, survey_time)
+    pub(crate) fn yields_to_repair(
+        &self,
+        task: &CopyTask,
+        survey_time: Duration,
+        now: Duration,
+    ) -> bool {
+        task.class() == TaskClass::Move
+            && self.recent_failures.is_repair_retry_due(now, survey_time)
     }
 
     /// The nodes that have refused a chunk for lack of space within the last `backoff`.
@@ -192,7 +224,8 @@ impl TermState {
         now: Duration,
     ) {
         let (work, asset) = of;
-        let rate = if work == TaskKind::Repair { &mut self.repair_rate } else { &mut self.move_rate };
+        let rate =
+            if work == TaskKind::Repair { &mut self.repair_rate } else { &mut self.move_rate };
         rate.add(now, bytes);
         self.written_bytes += bytes;
         self.refused_for_space.remove(&node);
@@ -240,8 +273,11 @@ impl TermState {
 
     /// Nodes without space for tasks that could run otherwise.
     fn full_nodes(&self, context: &PassContext, survey: &Survey) -> FullNodeReport {
-        let is_held_up = self.jobs.iter().any(|job| job.state == JobState::Paused) || survey.stopped_moves > 0;
-        if is_held_up || context.current_layout().is_none_or(|layout| !context.may_move_to(layout.epoch)) {
+        let is_held_up =
+            self.jobs.iter().any(|job| job.state == JobState::Paused) || survey.stopped_moves > 0;
+        if is_held_up
+            || context.current_layout().is_none_or(|layout| !context.may_move_to(layout.epoch))
+        {
             return FullNodeReport::default();
         }
         let full_ids = survey.waiting_for_space.keys().chain(&self.refused_for_space);
@@ -252,11 +288,19 @@ impl TermState {
         }
     }
 
-    pub(crate) fn status(&mut self, context: &PassContext, survey: &Survey, now: Duration) -> RepairStatus {
-        let lines: Vec<_> =
-            wait_reasons(context, survey).into_iter().chain(self.failure_reasons.iter().cloned()).collect();
+    pub(crate) fn status(
+        &mut self,
+        context: &PassContext,
+        survey: &Survey,
+        now: Duration,
+    ) -> RepairStatus {
+        let lines: Vec<_> = wait_reasons(context, survey)
+            .into_iter()
+            .chain(self.failure_reasons.iter().cloned())
+            .collect();
         let rates = (self.repair_rate.bytes_per_s(now), self.move_rate.bytes_per_s(now));
-        let mut moving: Vec<_> = self.jobs.iter().filter(|job| job.kind != JobKind::Repair).collect();
+        let mut moving: Vec<_> =
+            self.jobs.iter().filter(|job| job.kind != JobKind::Repair).collect();
         moving.sort_by_key(|job| (job.state != JobState::Running, job.id));
         let repair_job = self.jobs.iter().find(|job| job.kind == JobKind::Repair);
         let any = |is: fn(TaskKind) -> bool| survey.tasks.iter().any(|task| is(task.kind));
@@ -264,13 +308,18 @@ impl TermState {
             let state = match job {
                 Some(job) if job.state == JobState::Paused => WorkState::Paused,
                 Some(_) if has_tasks => WorkState::Running,
-                _ if !survey.waiting_for_node.is_empty() || !survey.waiting_for_space.is_empty() => WorkState::Waiting,
+                _ if !survey.waiting_for_node.is_empty()
+                    || !survey.waiting_for_space.is_empty() =>
+                {
+                    WorkState::Waiting
+                }
                 _ => WorkState::Idle,
             };
             let of_job = |of: fn(&JobRecord) -> u64| job.map_or(0, of);
             let left = of_job(|job| job.bytes_total.saturating_sub(job.bytes_done));
             let runs = state == WorkState::Running;
-            let eta_ms = rate.filter(|rate| *rate > 0 && runs).map(|rate| left.saturating_mul(1_000) / rate);
+            let eta_ms =
+                rate.filter(|rate| *rate > 0 && runs).map(|rate| left.saturating_mul(1_000) / rate);
             JobProgress {
                 state,
                 chunks_total: of_job(|job| job.chunks_total),
@@ -283,7 +332,8 @@ impl TermState {
                 job: job.map(|job| job.id),
             }
         };
-        let moves = progress(moving.first().copied(), rates.1, any(|work| work != TaskKind::Repair));
+        let moves =
+            progress(moving.first().copied(), rates.1, any(|work| work != TaskKind::Repair));
         let repair = match repair_job {
             Some(job) => progress(Some(job), rates.0, any(|work| work == TaskKind::Repair)),
             // other writes are also a reason why not everything is healthy
@@ -323,7 +373,11 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     };
     let mut lines: Vec<_> = survey.waiting_for_node.iter().take(LINES_MAX).map(line).collect();
     let full = |(node, waits): (&NodeId, &Amount)| {
-        format!("{node} is {} % full: {} chunks waiting for disk space", context.used_percent(*node), waits.chunks)
+        format!(
+            "{node} is {} % full: {} chunks waiting for disk space",
+            context.used_percent(*node),
+            waits.chunks
+        )
     };
     lines.extend(survey.waiting_for_space.iter().take(LINES_MAX).map(full));
     if survey.stopped_moves > 0 {
@@ -331,7 +385,10 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     }
     if survey.short_of_nodes > 0 {
         let nodes = context.current_layout().map_or(0, Layout::width);
-        lines.push(format!("{} assets need more nodes than the {nodes} in the layout", survey.short_of_nodes));
+        lines.push(format!(
+            "{} assets need more nodes than the {nodes} in the layout",
+            survey.short_of_nodes
+        ));
     }
     lines
 }
@@ -356,7 +413,10 @@ mod tests {
             bytes_done: 10,
             ..JobRecord::new(*kind, *state, "")
         });
-        let left = left.iter().map(|(work, chunks)| (*work, Amount { chunks: *chunks, bytes: *chunks })).collect();
+        let left = left
+            .iter()
+            .map(|(work, chunks)| (*work, Amount { chunks: *chunks, bytes: *chunks }))
+            .collect();
         let (mut term, mut survey) = (TermState::new(&context), Survey::default());
         survey.remaining = left;
         term.begin_pass(jobs.collect(), &context, &survey);
@@ -366,14 +426,26 @@ mod tests {
     #[test]
     fn pausing_moves_pauses_drains_but_not_repairs() {
         let may = |jobs: &[(JobKind, JobState)]| {
-            let term = started_at(jobs, &[(TaskKind::Repair, 1), (DRAIN, 1), (DRAINED, 1), (TaskKind::Move, 1)]);
+            let term = started_at(
+                jobs,
+                &[(TaskKind::Repair, 1), (DRAIN, 1), (DRAINED, 1), (TaskKind::Move, 1)],
+            );
             [TaskKind::Repair, DRAIN, DRAINED, TaskKind::Move].map(|work| term.is_allowed(work))
         };
         let (runs, paused) = (JobState::Running, JobState::Paused);
         assert_eq!(may(&[(JobKind::Drain, runs)]), [true; 4]);
-        assert_eq!(may(&[(JobKind::Drain, runs), (JobKind::Move, paused)]), [true, false, false, false]);
-        assert_eq!(may(&[(JobKind::Drain, paused), (JobKind::Move, runs)]), [true, false, true, true]);
-        assert_eq!(may(&[(JobKind::Drain, runs), (JobKind::Repair, paused)]), [false, true, true, true]);
+        assert_eq!(
+            may(&[(JobKind::Drain, runs), (JobKind::Move, paused)]),
+            [true, false, false, false]
+        );
+        assert_eq!(
+            may(&[(JobKind::Drain, paused), (JobKind::Move, runs)]),
+            [true, false, true, true]
+        );
+        assert_eq!(
+            may(&[(JobKind::Drain, runs), (JobKind::Repair, paused)]),
+            [false, true, true, true]
+        );
     }
 
     #[test]
@@ -394,6 +466,10 @@ mod tests {
 
         let mut term = started_at(&jobs, &[]);
         assert_eq!(counted(&mut term, TaskKind::Move).2, JobState::Done);
-        assert_eq!(counted(&mut term, DRAIN).2, JobState::Running, "only the log knows that a node is empty");
+        assert_eq!(
+            counted(&mut term, DRAIN).2,
+            JobState::Running,
+            "only the log knows that a node is empty"
+        );
     }
 }

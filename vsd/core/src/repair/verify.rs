@@ -52,7 +52,14 @@ pub struct AssetVerification<M> {
 impl<M: PartialEq> AssetVerification<M> {
     #[must_use]
     pub fn new(to_read: usize, to_look: usize) -> Self {
-        Self { parts_to_read: to_read, parts_to_recheck: to_look, read: 0, rechecked: 0, disks: None, rechecks: 0 }
+        Self {
+            parts_to_read: to_read,
+            parts_to_recheck: to_look,
+            read: 0,
+            rechecked: 0,
+            disks: None,
+            rechecks: 0,
+        }
     }
 
     /// The next step, when all earlier ones have succeeded.
@@ -92,7 +99,11 @@ impl<M: PartialEq> AssetVerification<M> {
 /// The state of a replica that has to be on a node: stored, missing for good, or unknown as long as the node may still
 /// report it. A node that is not in the newest layout is not waited for.
 #[must_use]
-pub fn required_replica(node: NodeState, replica: ReplicaState, is_in_layout: bool) -> ReplicaState {
+pub fn required_replica(
+    node: NodeState,
+    replica: ReplicaState,
+    is_in_layout: bool,
+) -> ReplicaState {
     match replica {
         _ if node.is_silent() && is_in_layout => ReplicaState::Unknown,
         _ if !node.is_up() => ReplicaState::Missing,
@@ -116,7 +127,8 @@ impl VerifiedReplicas {
     }
 
     pub fn insert(&mut self, asset: AssetId, node: NodeId, chunk: ChunkHash) {
-        if self.count < self.count_max && self.pairs.entry(asset).or_default().insert((node, chunk)) {
+        if self.count < self.count_max && self.pairs.entry(asset).or_default().insert((node, chunk))
+        {
             self.count += 1;
         }
     }

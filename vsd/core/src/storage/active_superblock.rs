@@ -11,9 +11,9 @@ use super::{
     disk::{Disk, EngineConfig},
     files::Superblock,
     format::{
-        BLOCK_BYTES, FILE_HEADER_COPIES, FileHeader, FooterEntry, NUMBER_MAX, RECORD_HEADER_BYTES, RECORDS_START,
-        RecordHeader, RecoveredDamage, SUPERBLOCK_BYTES_MAX, StoredKind, encode_footer, file_name, footer_bytes,
-        record_bytes,
+        BLOCK_BYTES, FILE_HEADER_COPIES, FileHeader, FooterEntry, NUMBER_MAX, RECORD_HEADER_BYTES,
+        RECORDS_START, RecordHeader, RecoveredDamage, SUPERBLOCK_BYTES_MAX, StoredKind,
+        encode_footer, file_name, footer_bytes, record_bytes,
     },
     op::{Move, WriteOp, is_full},
     reader::EngineShared,
@@ -41,10 +41,17 @@ pub(crate) struct PendingRecord<'a> {
 impl<'a> PendingRecord<'a> {
     pub(crate) fn of(op: &'a WriteOp) -> Self {
         let (kind, payload, payload_bytes, payload_crc, sequence) = match op {
-            WriteOp::Put(put) => (StoredKind::Chunk, &put.chunk.bytes()[..], put.chunk.length(), put.chunk.crc(), None),
+            WriteOp::Put(put) => (
+                StoredKind::Chunk,
+                &put.chunk.bytes()[..],
+                put.chunk.length(),
+                put.chunk.crc(),
+                None,
+            ),
             WriteOp::Delete(_) => (StoredKind::Tombstone, &[][..], 0, 0, None),
             WriteOp::Move(Move { entry, payload, payload_crc }) => {
-                let kind = if entry.is_tombstone() { StoredKind::Tombstone } else { StoredKind::Chunk };
+                let kind =
+                    if entry.is_tombstone() { StoredKind::Tombstone } else { StoredKind::Chunk };
                 let resequenced = match kind {
                     StoredKind::Tombstone => injected!(TombstoneResequenced),
                     StoredKind::Chunk => injected!(ChunkResequenced),
@@ -82,7 +89,9 @@ pub(crate) struct ActiveSuperblock<F> {
 }
 
 impl<F> ActiveSuperblock<F> {
-    pub(crate) fn new(SpareSuperblock { superblock, reserve_bytes, .. }: SpareSuperblock<F>) -> Self {
+    pub(crate) fn new(
+        SpareSuperblock { superblock, reserve_bytes, .. }: SpareSuperblock<F>,
+    ) -> Self {
         Self {
             allocated_to: reserve_bytes,
             ..Self::recovered(superblock, Vec::new(), RECORDS_START, RecoveredDamage::default())
@@ -126,13 +135,15 @@ impl<F> ActiveSuperblock<F> {
             durable_to: self.end,
             tag: Tag::default(),
         };
-        let encrypted = self.superblock.key.as_ref().filter(|_| record.kind == StoredKind::Chunk).map(|key| {
-            let mut bytes = shared.pool.take(record.payload.len());
-            bytes.as_mut().copy_from_slice(record.payload);
-            header.tag = key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
-            header.payload_crc = crc32c::crc32c(bytes.as_ref());
-            bytes
-        });
+        let encrypted =
+            self.superblock.key.as_ref().filter(|_| record.kind == StoredKind::Chunk).map(|key| {
+                let mut bytes = shared.pool.take(record.payload.len());
+                bytes.as_mut().copy_from_slice(record.payload);
+                header.tag =
+                    key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
+                header.payload_crc = crc32c::crc32c(bytes.as_ref());
+                bytes
+            });
         let payload = encrypted.as_ref().map_or(record.payload, AsRef::as_ref);
         let padding = record.bytes() - RECORD_HEADER_BYTES as u64 - u64::from(record.payload_bytes);
         let padding = &PADDING[..usize::try_from(padding).expect("less than a block")];
@@ -181,7 +192,9 @@ impl<F> ActiveSuperblock<F> {
         shared.disk.write_at(file, parts, end).inspect_err(|_| {
             // what remains is never published, so errors do not matter
             let _ = shared.disk.truncate(file, end);
-            if self.allocated_to > end && shared.disk.allocate(file, end, self.allocated_to - end).is_err() {
+            if self.allocated_to > end
+                && shared.disk.allocate(file, end, self.allocated_to - end).is_err()
+            {
                 self.allocated_to = end;
             }
         })?;
@@ -230,11 +243,17 @@ impl<F> SpareSuperblock<F> {
     }
 
     /// Returns whether this many bytes are allocated, or the file system cannot allocate.
-    fn allocate<D: Disk<File = F>>(&mut self, shared: &EngineShared<D>, bytes: u64) -> io::Result<bool> {
+    fn allocate<D: Disk<File = F>>(
+        &mut self,
+        shared: &EngineShared<D>,
+        bytes: u64,
+    ) -> io::Result<bool> {
         let allocated = if injected!(ReserveIgnored) { 0 } else { bytes };
         match shared.disk.allocate(&self.superblock.file, 0, allocated) {
             Ok(()) => (self.reserve_bytes, self.is_fully_reserved) = (bytes, true),
-            Err(error) if error.kind() == io::ErrorKind::Unsupported => self.is_fully_reserved = true,
+            Err(error) if error.kind() == io::ErrorKind::Unsupported => {
+                self.is_fully_reserved = true
+            }
             Err(error) if is_full(&error) => {}
             Err(error) => return Err(error),
         }
@@ -255,12 +274,14 @@ pub(crate) fn create_spare<D: Disk>(
     let (disk, name, salt) = (&shared.disk, file_name(number), config.salt(number));
     let file = disk.create(&name)?;
     let key = config.keys.current().cloned();
-    let header = FileHeader { number, dir: config.dir, salt, key: key.as_ref().map(StorageKey::id) }
-        .encode()
-        .repeat(FILE_HEADER_COPIES);
+    let header =
+        FileHeader { number, dir: config.dir, salt, key: key.as_ref().map(StorageKey::id) }
+            .encode()
+            .repeat(FILE_HEADER_COPIES);
     let written = disk.write_at(&file, &[&header], 0);
-    let spare =
-        written.and_then(|()| SpareSuperblock::new(shared, Arc::new(Superblock { number, file, salt, key }), config));
+    let spare = written.and_then(|()| {
+        SpareSuperblock::new(shared, Arc::new(Superblock { number, file, salt, key }), config)
+    });
     // it is empty; if it cannot be removed now, the next open does it
     if spare.is_ok() || disk.remove(&name).is_err() {
         *next_number += 1;

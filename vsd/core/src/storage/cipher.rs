@@ -46,7 +46,9 @@ impl StorageKey {
     #[must_use]
     pub fn encrypt(&self, name: &[u8], bytes: &mut [u8]) -> Tag {
         let (key, nonce) = self.derive(name);
-        let tag = key.seal_in_place_separate_tag(nonce, Aad::empty(), bytes).expect("a message is far below 64 GiB");
+        let tag = key
+            .seal_in_place_separate_tag(nonce, Aad::empty(), bytes)
+            .expect("a message is far below 64 GiB");
         tag.as_ref().try_into().expect("a tag of GCM has 16 bytes")
     }
 
@@ -58,8 +60,8 @@ impl StorageKey {
     }
 
     fn derive(&self, name: &[u8]) -> (LessSafeKey, Nonce) {
-        let key =
-            UnboundKey::new(&AES_256_GCM, hmac::sign(&self.secret, name).as_ref()).expect("a digest has 32 bytes");
+        let key = UnboundKey::new(&AES_256_GCM, hmac::sign(&self.secret, name).as_ref())
+            .expect("a digest has 32 bytes");
         (LessSafeKey::new(key), Nonce::assume_unique_for_key([0; 12]))
     }
 }

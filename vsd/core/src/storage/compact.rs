@@ -56,19 +56,29 @@ impl<D: Disk> Compaction<D> {
     ///
     /// # Errors
     /// When the disk does not report the size of a file.
-    pub fn plan(reader: &EngineReader<D>, garbage_percent_min: u8, skip: &BTreeSet<u32>) -> io::Result<Option<Self>> {
+    pub fn plan(
+        reader: &EngineReader<D>,
+        garbage_percent_min: u8,
+        skip: &BTreeSet<u32>,
+    ) -> io::Result<Option<Self>> {
         if reader.0.read_only_reason().is_some() {
             return Ok(None);
         }
-        let is_garbage = |garbage: u64, of: u64| garbage * 100 >= of * u64::from(garbage_percent_min) && garbage > 0;
-        let has_old_key = |held: &SuperblockEntry<D::File>| !reader.0.keys.is_current(held.superblock.key.as_ref());
+        let is_garbage = |garbage: u64, of: u64| {
+            garbage * 100 >= of * u64::from(garbage_percent_min) && garbage > 0
+        };
+        let has_old_key = |held: &SuperblockEntry<D::File>| {
+            !reader.0.keys.is_current(held.superblock.key.as_ref())
+        };
         let state = reader.0.state();
         let was_needed = |held: &SuperblockEntry<D::File>| {
             let now = (state.files.changes, held.stats.live_bytes);
-            held.not_worth_compacting_at.is_some_and(|(at, percent)| at == now && percent <= garbage_percent_min)
+            held.not_worth_compacting_at
+                .is_some_and(|(at, percent)| at == now && percent <= garbage_percent_min)
         };
         let is_open = |held: &&SuperblockEntry<D::File>| held.stats.sealed && !was_needed(held);
-        let sealed: Vec<SuperblockEntry<D::File>> = state.files.iter().filter(is_open).cloned().collect();
+        let sealed: Vec<SuperblockEntry<D::File>> =
+            state.files.iter().filter(is_open).cloned().collect();
         drop(state);
         let mut candidates = Vec::new();
         for held in sealed.into_iter().filter(|held| !skip.contains(&held.superblock.number)) {
@@ -81,8 +91,14 @@ impl<D: Disk> Compaction<D> {
         candidates.sort_by_key(|(permille, ..)| std::cmp::Reverse(*permille));
         for (_, allocated, held) in candidates {
             let Some(plan) = Self::of(reader, &held) else { continue };
-            if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated) && !has_old_key(&held) {
-                reader.0.state_mut().files.mark_not_worth_compacting(plan.superblock.number, garbage_percent_min);
+            if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated)
+                && !has_old_key(&held)
+            {
+                reader
+                    .0
+                    .state_mut()
+                    .files
+                    .mark_not_worth_compacting(plan.superblock.number, garbage_percent_min);
             } else if let Some(plan) = plan.fitted(reader) {
                 return Ok(Some(plan));
             }
@@ -98,11 +114,22 @@ impl<D: Disk> Compaction<D> {
             entries.into_iter().partition(|entry| entry.kind == StoredKind::Chunk);
         let mut records = live_entries(reader, number, &chunks);
         records.sort_unstable_by_key(|entry| entry.location.offset());
-        records
-            .extend(needed_tombstones(reader, number, &tombstones).iter().map(|entry| IndexEntry::new(number, entry)));
-        let bytes_total = records.iter().map(|entry| record_bytes(entry.location.payload_bytes())).sum();
+        records.extend(
+            needed_tombstones(reader, number, &tombstones)
+                .iter()
+                .map(|entry| IndexEntry::new(number, entry)),
+        );
+        let bytes_total =
+            records.iter().map(|entry| record_bytes(entry.location.payload_bytes())).sum();
         let superblock = Arc::clone(&held.superblock);
-        Some(Self { superblock, records, next: 0, bytes_total, bytes_left: bytes_total, is_short_of_space: false })
+        Some(Self {
+            superblock,
+            records,
+            next: 0,
+            bytes_total,
+            bytes_left: bytes_total,
+            is_short_of_space: false,
+        })
     }
 
     /// `None` if the disk has no room for it. The headers of moved records keep their blocks until the file is removed.
@@ -112,8 +139,14 @@ impl<D: Disk> Compaction<D> {
             return (self.bytes_total <= free).then_some(self);
         }
         let room = free.checked_sub(self.records.len() as u64 * BLOCK_BYTES)?;
-        let fits = self.records.iter().all(|entry| record_bytes(entry.location.payload_bytes()) - BLOCK_BYTES <= room);
-        fits.then_some(Self { is_short_of_space: room < BATCH_ROOM_BYTES.min(self.bytes_total), ..self })
+        let fits = self
+            .records
+            .iter()
+            .all(|entry| record_bytes(entry.location.payload_bytes()) - BLOCK_BYTES <= room);
+        fits.then_some(Self {
+            is_short_of_space: room < BATCH_ROOM_BYTES.min(self.bytes_total),
+            ..self
+        })
     }
 
     #[must_use]
@@ -145,7 +178,11 @@ impl<D: Disk> Compaction<D> {
             self.bytes_left -= bytes;
             if entry.is_tombstone() {
                 batch.read_bytes += bytes;
-                batch.moves.push(WriteOp::Move(Move { entry, payload: bytes::Bytes::new(), payload_crc: 0 }));
+                batch.moves.push(WriteOp::Move(Move {
+                    entry,
+                    payload: bytes::Bytes::new(),
+                    payload_crc: 0,
+                }));
                 continue;
             }
             // it may have been deleted or rewritten since
@@ -173,11 +210,17 @@ impl<D: Disk> Compaction<D> {
 
     /// The tombstones that must exist elsewhere before the superblock is removed.
     pub(crate) fn tombstones(&self) -> impl Iterator<Item = (ChunkKey, u64)> {
-        self.records.iter().filter(|entry| entry.is_tombstone()).map(|entry| (entry.key, entry.sequence))
+        self.records
+            .iter()
+            .filter(|entry| entry.is_tombstone())
+            .map(|entry| (entry.key, entry.sequence))
     }
 }
 
-fn footer_of<D: Disk>(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>) -> Option<Vec<FooterEntry>> {
+fn footer_of<D: Disk>(
+    reader: &EngineReader<D>,
+    held: &SuperblockEntry<D::File>,
+) -> Option<Vec<FooterEntry>> {
     let Superblock { file, salt, .. } = &*held.superblock;
     match footer(&reader.0.disk, file, *salt, held.stats.file_bytes) {
         Footer::Sound { entries, .. } => Some(entries),
@@ -186,7 +229,11 @@ fn footer_of<D: Disk>(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>)
 }
 
 /// The `chunks` of a superblock that the index points to.
-fn live_entries<D: Disk>(reader: &EngineReader<D>, number: u32, chunks: &[FooterEntry]) -> Vec<IndexEntry> {
+fn live_entries<D: Disk>(
+    reader: &EngineReader<D>,
+    number: u32,
+    chunks: &[FooterEntry],
+) -> Vec<IndexEntry> {
     let mut live = Vec::new();
     // in small batches, because the writer waits for the lock, and readers for the writer
     for some in chunks.chunks(LOOKUPS_MAX) {
@@ -198,23 +245,33 @@ fn live_entries<D: Disk>(reader: &EngineReader<D>, number: u32, chunks: &[Footer
 }
 
 /// The `tombstones` of a superblock, sorted by key, that may still hide a record in another one.
-fn needed_tombstones<D: Disk>(reader: &EngineReader<D>, number: u32, tombstones: &[FooterEntry]) -> Vec<FooterEntry> {
+fn needed_tombstones<D: Disk>(
+    reader: &EngineReader<D>,
+    number: u32,
+    tombstones: &[FooterEntry],
+) -> Vec<FooterEntry> {
     if injected!(TombstoneDropped) {
         return Vec::new();
     }
     let mut open = newest_tombstones(reader, tombstones);
-    let Some(sequence_max) = open.iter().map(|entry| entry.sequence).max() else { return Vec::new() };
+    let Some(sequence_max) = open.iter().map(|entry| entry.sequence).max() else {
+        return Vec::new();
+    };
     let state = reader.0.state();
     let unlisted = state.files.has_unlisted_records();
     let quarantined = state.files.lowest_quarantined(number);
-    let others = state.files.iter().filter(|held| held.superblock.number != number && held.stats.sealed);
-    let others: Vec<_> = others.filter(|held| held.stats.sequence_min < sequence_max).cloned().collect();
+    let others =
+        state.files.iter().filter(|held| held.superblock.number != number && held.stats.sealed);
+    let others: Vec<_> =
+        others.filter(|held| held.stats.sequence_min < sequence_max).cloned().collect();
     drop(state);
     if unlisted {
         return open;
     }
-    let written_to = |entry: &FooterEntry| u32::try_from(entry.sequence >> 32).expect("the high half");
-    let may_be_quarantined = |entry: &mut FooterEntry| quarantined.is_some_and(|lowest| lowest <= written_to(entry));
+    let written_to =
+        |entry: &FooterEntry| u32::try_from(entry.sequence >> 32).expect("the high half");
+    let may_be_quarantined =
+        |entry: &mut FooterEntry| quarantined.is_some_and(|lowest| lowest <= written_to(entry));
     let mut needed: Vec<_> = open.extract_if(.., may_be_quarantined).collect();
     for held in others {
         let Some(entries) = footer_of(reader, &held) else {
@@ -225,7 +282,8 @@ fn needed_tombstones<D: Disk>(reader: &EngineReader<D>, number: u32, tombstones:
         let hides = |tombstone: &mut FooterEntry| {
             let first = entries.partition_point(|entry| entry.key < tombstone.key);
             let mut of_key = entries[first..].iter().take_while(|entry| entry.key == tombstone.key);
-            of_key.any(|entry| entry.kind == StoredKind::Chunk && entry.sequence < tombstone.sequence)
+            of_key
+                .any(|entry| entry.kind == StoredKind::Chunk && entry.sequence < tombstone.sequence)
         };
         needed.extend(open.extract_if(.., hides));
     }
@@ -233,12 +291,16 @@ fn needed_tombstones<D: Disk>(reader: &EngineReader<D>, number: u32, tombstones:
 }
 
 /// The newest tombstone of each chunk that was not stored again since.
-fn newest_tombstones<D: Disk>(reader: &EngineReader<D>, tombstones: &[FooterEntry]) -> Vec<FooterEntry> {
+fn newest_tombstones<D: Disk>(
+    reader: &EngineReader<D>,
+    tombstones: &[FooterEntry],
+) -> Vec<FooterEntry> {
     let mut last: Vec<FooterEntry> = Vec::new();
     for some in tombstones.chunks(LOOKUPS_MAX) {
         let state = reader.0.state();
-        let is_last =
-            |entry: &&FooterEntry| state.index.get(&entry.key).is_none_or(|live| live.sequence < entry.sequence);
+        let is_last = |entry: &&FooterEntry| {
+            state.index.get(&entry.key).is_none_or(|live| live.sequence < entry.sequence)
+        };
         for tombstone in some.iter().filter(is_last) {
             last.pop_if(|before| before.key == tombstone.key);
             last.push(*tombstone);

@@ -24,7 +24,9 @@ impl DirHealth {
         match () {
             () if self.is_slow => WritePreference::Slow,
             () if self.is_read_only => WritePreference::ReadOnly,
-            () if self.space.is_some_and(|space| space.available_bytes(full_percent) == 0) => WritePreference::Full,
+            () if self.space.is_some_and(|space| space.available_bytes(full_percent) == 0) => {
+                WritePreference::Full
+            }
             () => WritePreference::Healthy,
         }
     }
@@ -32,7 +34,8 @@ impl DirHealth {
     /// The disk's size and free space. A read-only directory has no free space.
     #[must_use]
     pub fn usable_space(self) -> Option<DiskSpace> {
-        self.space.map(|space| if self.is_read_only { DiskSpace { free: 0, ..space } } else { space })
+        self.space
+            .map(|space| if self.is_read_only { DiskSpace { free: 0, ..space } } else { space })
     }
 
     /// How many more bytes of chunks fit; `None` if the disk does not report that.
@@ -56,7 +59,8 @@ mod tests {
             (Some(space), Some(550), WritePreference::Healthy)
         );
         let nothing_free = DiskSpace { free: 0, ..space };
-        let found = (refuses.usable_space(), refuses.available_bytes(95), refuses.write_preference(95));
+        let found =
+            (refuses.usable_space(), refuses.available_bytes(95), refuses.write_preference(95));
         assert_eq!(found, (Some(nothing_free), Some(0), WritePreference::ReadOnly));
         assert_eq!(healthy.write_preference(40), WritePreference::Full);
         assert_eq!(
@@ -64,7 +68,10 @@ mod tests {
             WritePreference::Slow,
             "requests to it hang"
         );
-        assert_eq!(DirHealth { is_read_only: true, ..DirHealth::default() }.available_bytes(95), Some(0));
+        assert_eq!(
+            DirHealth { is_read_only: true, ..DirHealth::default() }.available_bytes(95),
+            Some(0)
+        );
         assert_eq!(DirHealth::default().available_bytes(95), None, "its disk does not say");
     }
 }
@@ -131,14 +138,21 @@ mod pick_tests {
     #[test]
     fn chunks_spread_by_capacity_and_a_new_directory_takes_only_its_share() {
         let healthy = |dir, capacity| candidate(dir, WritePreference::Healthy, capacity);
-        let (two, three) = ([healthy(1, 100), healthy(2, 300)], [healthy(1, 100), healthy(2, 300), healthy(7, 400)]);
-        let first = |candidates: &[DirCandidate], nth| candidates[rank_dirs(&key(nth), candidates)[0]].dir;
+        let (two, three) = (
+            [healthy(1, 100), healthy(2, 300)],
+            [healthy(1, 100), healthy(2, 300), healthy(7, 400)],
+        );
+        let first =
+            |candidates: &[DirCandidate], nth| candidates[rank_dirs(&key(nth), candidates)[0]].dir;
         let chunks = 4_000;
         let (mut counts, mut moved) = ([0_u32; 8], 0);
         for nth in 0..chunks {
             let (before, after) = (first(&two, nth), first(&three, nth));
             counts[usize::try_from(before.0).expect("small")] += 1;
-            assert!(after == before || after == DirId(7), "chunk {nth} went from {before} to {after}");
+            assert!(
+                after == before || after == DirId(7),
+                "chunk {nth} went from {before} to {after}"
+            );
             moved += u32::from(after != before);
         }
         assert!((900..1_100).contains(&counts[1]), "a quarter: {counts:?}");
@@ -149,7 +163,8 @@ mod pick_tests {
     fn unusable_directories_rank_last_and_slow_ones_after_all() {
         use super::WritePreference::{Full, HasChunk, Healthy, ReadOnly, Slow};
         let all: Vec<_> = [Slow, ReadOnly, Full, Healthy, HasChunk].into_iter().zip(1..).collect();
-        let all: Vec<_> = all.into_iter().map(|(preference, dir)| candidate(dir, preference, 1 << dir)).collect();
+        let all: Vec<_> =
+            all.into_iter().map(|(preference, dir)| candidate(dir, preference, 1 << dir)).collect();
         for nth in 0..50 {
             assert_eq!(rank_dirs(&key(nth), &all), [4, 3, 2, 1, 0]);
         }
@@ -186,9 +201,15 @@ mod verified_tests {
         };
         let (busy, broken) = (24, 5);
         assert_eq!(merged(vec![]), ReplicaState::Missing);
-        assert_eq!(merged(vec![(corrupt(), false), (io(busy), false), (Ok(7), false)]), ReplicaState::Stored);
+        assert_eq!(
+            merged(vec![(corrupt(), false), (io(busy), false), (Ok(7), false)]),
+            ReplicaState::Stored
+        );
         assert_eq!(merged(vec![(Ok(7), true)]), ReplicaState::Damaged, "it may be gone");
-        assert_eq!(merged(vec![(io(broken), false), (Err(ChunkReadError::NotFound), false)]), ReplicaState::Damaged);
+        assert_eq!(
+            merged(vec![(io(broken), false), (Err(ChunkReadError::NotFound), false)]),
+            ReplicaState::Damaged
+        );
         assert_eq!(merged(vec![(io(busy), false), (corrupt(), false)]), ReplicaState::Unknown);
     }
 }

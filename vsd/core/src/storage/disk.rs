@@ -107,7 +107,8 @@ impl EngineConfig {
     /// fit into the 5 % that chunks leave free.
     #[must_use]
     pub fn scaled_to(self, disk_bytes: u64) -> Self {
-        let share = |parts: u64, least: u64| (disk_bytes / parts).next_multiple_of(BLOCK_BYTES).max(least);
+        let share =
+            |parts: u64, least: u64| (disk_bytes / parts).next_multiple_of(BLOCK_BYTES).max(least);
         Self {
             superblock_bytes_max: self.superblock_bytes_max.min(share(32, 4 << 20)),
             reserve_bytes: self.reserve_bytes.min(share(128, 128 << 10)),

@@ -19,7 +19,9 @@ use super::{
     compact::Compaction,
     disk::{Disk, EngineConfig},
     files::SuperblockStats,
-    format::{BLOCK_BYTES, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name, record_bytes},
+    format::{
+        BLOCK_BYTES, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name, record_bytes,
+    },
     index::{IndexEntry, PackedLocation},
     op::{Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full},
     reader::{EngineReader, EngineShared},
@@ -68,12 +70,15 @@ impl<D: Disk> Engine<D> {
     /// When the directory belongs to another node or a newer release, or is unreadable. Damaged files are no error:
     /// they are reported, and everything else is served.
     pub fn open(disk: D, config: EngineConfig) -> Result<(Self, RecoveryReport), OpenError> {
-        let config =
-            EngineConfig { superblock_bytes_max: config.superblock_bytes_max.min(SUPERBLOCK_BYTES_MAX), ..config };
+        let config = EngineConfig {
+            superblock_bytes_max: config.superblock_bytes_max.min(SUPERBLOCK_BYTES_MAX),
+            ..config
+        };
         let shared = Arc::new(EngineShared::new(disk, config.keys.clone()));
         let RecoveredState { next_number, empty, unsealed, is_dir_synced, recovery } =
             recovery::recover(&shared, &config)?;
-        let spare = empty.and_then(|superblock| SpareSuperblock::new(&shared, superblock, &config).ok());
+        let spare =
+            empty.and_then(|superblock| SpareSuperblock::new(&shared, superblock, &config).ok());
         let first_number = spare.as_ref().map_or(next_number, |spare| spare.superblock.number);
         let mut engine = Self {
             shared,
@@ -135,16 +140,25 @@ impl<D: Disk> Engine<D> {
     pub fn retire(&mut self, compaction: &Compaction<D>) -> Result<u64, RetireError> {
         let number = compaction.superblock();
         self.check_writable()?;
-        let Some(file_entry) = self.shared.state().files.entry(number).cloned() else { return Ok(0) };
-        let is_moved = |(key, sequence): &(ChunkKey, u64)| self.moved_tombstones.contains(&(number, *key, *sequence));
+        let Some(file_entry) = self.shared.state().files.entry(number).cloned() else {
+            return Ok(0);
+        };
+        let is_moved = |(key, sequence): &(ChunkKey, u64)| {
+            self.moved_tombstones.contains(&(number, *key, *sequence))
+        };
         let left = compaction.tombstones().filter(|tombstone| !is_moved(tombstone)).count();
         let in_use = file_entry.stats.live_chunks > 0 && !injected!(LiveNotCounted);
         if in_use || left > 0 || !file_entry.stats.sealed {
-            return Err(RetireError::InUse { live_chunks: file_entry.stats.live_chunks, tombstones: left });
+            return Err(RetireError::InUse {
+                live_chunks: file_entry.stats.live_chunks,
+                tombstones: left,
+            });
         }
         let freed = file_entry.info(&self.shared.disk).allocated_bytes;
         match self.shared.disk.remove(&file_name(number)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.failed(error).into()),
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                return Err(self.failed(error).into());
+            }
             _ => {}
         }
         // the next compaction relies on the removal being durable
@@ -167,7 +181,9 @@ impl<D: Disk> Engine<D> {
         self.nameless.insert(number);
         let names = self.shared.disk.list().ok()?;
         self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
-        if self.check_writable().is_ok() && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number) {
+        if self.check_writable().is_ok()
+            && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number)
+        {
             self.seal_active();
         }
         let (reader, held) = (self.reader(), self.shared.state().files.entry(number)?.clone());
@@ -215,13 +231,15 @@ impl<D: Disk> Engine<D> {
             if let (Some(_), WriteOp::Delete(key)) = (failure, op) {
                 self.shared.suspect_chunks().insert(*key);
             }
-            results[*at] = Some(failure.map_or_else(|| Ok(success_outcome(op)), |error| Err(error.clone())));
+            results[*at] =
+                Some(failure.map_or_else(|| Ok(success_outcome(op)), |error| Err(error.clone())));
         }
         for (at, error) in refused {
             results[at] = Some(Err(error));
         }
         let answer = |(nth, at): (usize, &usize)| {
-            let is_repeated_put = || position[..nth].contains(at) && matches!(ops[nth], WriteOp::Put(_));
+            let is_repeated_put =
+                || position[..nth].contains(at) && matches!(ops[nth], WriteOp::Put(_));
             if injected!(DuplicateBeforeSync) && is_repeated_put() {
                 return Ok(WriteOutcome::AlreadyDurable);
             }
@@ -233,7 +251,9 @@ impl<D: Disk> Engine<D> {
     /// The result if nothing has to be written.
     fn outcome_without_write(&self, op: &WriteOp) -> Option<WriteOutcome> {
         match op {
-            WriteOp::Put(put) => self.is_stored_durably(put).then_some(WriteOutcome::AlreadyDurable),
+            WriteOp::Put(put) => {
+                self.is_stored_durably(put).then_some(WriteOutcome::AlreadyDurable)
+            }
             WriteOp::Delete(key) => {
                 let state = self.shared.state();
                 // an unreadable file may hold it, and may be readable later
@@ -273,7 +293,9 @@ impl<D: Disk> Engine<D> {
     /// Removes `chunks` that the directory does not accept now, with the reason.
     fn reject_chunks(&mut self, chunks: &mut Vec<(usize, &WriteOp)>) -> Vec<(usize, WriteError)> {
         let mut refused = Vec::new();
-        let mut refuse = |chunks: &mut Vec<(usize, &WriteOp)>, error: &WriteError, is_refused: fn(&WriteOp) -> bool| {
+        let mut refuse = |chunks: &mut Vec<(usize, &WriteOp)>,
+                          error: &WriteError,
+                          is_refused: fn(&WriteOp) -> bool| {
             let out = chunks.extract_if(.., |(_, op)| is_refused(op));
             refused.extend(out.map(|(at, _)| (at, error.clone())));
         };
@@ -310,7 +332,11 @@ impl<D: Disk> Engine<D> {
     fn append_some(&mut self, records: &[PendingRecord<'_>]) -> Result<usize, WriteError> {
         self.check_writable()?;
         let limit = self.config.superblock_bytes_max;
-        if !self.active.as_ref().is_some_and(|tail| tail.has_room(tail.end, 0, records[0].bytes(), limit)) {
+        if !self
+            .active
+            .as_ref()
+            .is_some_and(|tail| tail.has_room(tail.end, 0, records[0].bytes(), limit))
+        {
             self.roll()?;
         }
         if !records[0].is_delete() {
@@ -324,16 +350,21 @@ impl<D: Disk> Engine<D> {
             }
             written => written?,
         };
-        let early = injected!(PublishBeforeSync).then(|| self.publish(&records[..batch.len()], &batch));
+        let early =
+            injected!(PublishBeforeSync).then(|| self.publish(&records[..batch.len()], &batch));
         if injected!(PunchBeforeSync) {
             let deletes = records[..batch.len()].iter().filter(|record| record.is_delete());
             self.punch(
-                deletes.filter_map(|record| Some(self.shared.state().index.get(&record.op.key())?.location)).collect(),
+                deletes
+                    .filter_map(|record| {
+                        Some(self.shared.state().index.get(&record.op.key())?.location)
+                    })
+                    .collect(),
             );
         }
         let is_move = |record: &PendingRecord<'_>| matches!(record.op, WriteOp::Move(_));
-        let unsynced =
-            injected!(AckBeforeSync) || injected!(OldRemovedBeforeSync) && records[..batch.len()].iter().all(is_move);
+        let unsynced = injected!(AckBeforeSync)
+            || injected!(OldRemovedBeforeSync) && records[..batch.len()].iter().all(is_move);
         let tail = self.active.as_mut().expect("written to just now");
         if !unsynced && self.shared.sync(&tail.superblock.file).is_err() {
             // the batch is discarded: it is never published, and nothing is appended after it
@@ -360,7 +391,14 @@ impl<D: Disk> Engine<D> {
             if !takes_chunks && !record.is_delete() {
                 break;
             }
-            if !batch.is_empty() && !tail.has_room(end, batch.len(), record.bytes(), self.config.superblock_bytes_max) {
+            if !batch.is_empty()
+                && !tail.has_room(
+                    end,
+                    batch.len(),
+                    record.bytes(),
+                    self.config.superblock_bytes_max,
+                )
+            {
                 break;
             }
             match tail.write(&self.shared, record, end) {
@@ -380,7 +418,11 @@ impl<D: Disk> Engine<D> {
     }
 
     /// Publishes durable records to readers. Returns the locations of the records that they replace.
-    fn publish(&mut self, records: &[PendingRecord<'_>], batch: &[FooterEntry]) -> Vec<PackedLocation> {
+    fn publish(
+        &mut self,
+        records: &[PendingRecord<'_>],
+        batch: &[FooterEntry],
+    ) -> Vec<PackedLocation> {
         let number = self.active.as_ref().expect("written to just now").superblock.number;
         let mut obsolete = Vec::new();
         let mut state = self.shared.state_mut();
@@ -400,7 +442,11 @@ impl<D: Disk> Engine<D> {
                     counters.moved_bytes.fetch_add(record.bytes(), Relaxed);
                     if old.is_tombstone() {
                         state.files.stats_of(number).add(&entry);
-                        self.moved_tombstones.insert((old.location.number(), old.key, old.sequence));
+                        self.moved_tombstones.insert((
+                            old.location.number(),
+                            old.key,
+                            old.sequence,
+                        ));
                     } else {
                         obsolete.extend(state.publish(entry).map(|old| old.location));
                     }
@@ -418,11 +464,21 @@ impl<D: Disk> Engine<D> {
 
     /// Frees the blocks of records, except those with their headers.
     fn punch(&self, obsolete: Vec<PackedLocation>) {
-        for old_location in obsolete.into_iter().filter(|old| !self.nameless.contains(&old.number())) {
+        for old_location in
+            obsolete.into_iter().filter(|old| !self.nameless.contains(&old.number()))
+        {
             let bytes = record_bytes(old_location.payload_bytes()) - BLOCK_BYTES;
-            let Some(superblock) = self.shared.state().files.get(old_location.number()).cloned() else { continue };
+            let Some(superblock) = self.shared.state().files.get(old_location.number()).cloned()
+            else {
+                continue;
+            };
             // if that fails, compaction frees them later
-            if bytes > 0 && self.shared.disk.punch(&superblock.file, old_location.offset() + BLOCK_BYTES, bytes).is_ok()
+            if bytes > 0
+                && self
+                    .shared
+                    .disk
+                    .punch(&superblock.file, old_location.offset() + BLOCK_BYTES, bytes)
+                    .is_ok()
             {
                 self.shared.counters.punched_bytes.fetch_add(bytes, Relaxed);
             }
@@ -436,7 +492,9 @@ impl<D: Disk> Engine<D> {
     }
 
     fn read_only_error(&self) -> WriteError {
-        WriteError::ReadOnly(self.shared.read_only_reason().cloned().unwrap_or(ReadOnlyReason::Stopped))
+        WriteError::ReadOnly(
+            self.shared.read_only_reason().cloned().unwrap_or(ReadOnlyReason::Stopped),
+        )
     }
 
     /// The error for the caller. If the file system is read-only, all writes end.
@@ -450,7 +508,10 @@ impl<D: Disk> Engine<D> {
 
     /// Whether the file system is too full for more chunks. `false` if the disk does not report that.
     fn is_full(&self) -> bool {
-        self.shared.disk.space().is_ok_and(|space| space.available_bytes(self.config.full_percent) == 0)
+        self.shared
+            .disk
+            .space()
+            .is_ok_and(|space| space.available_bytes(self.config.full_percent) == 0)
     }
 
     /// Creates the spare superblock, with as much reserve as fits on the disk.
@@ -460,7 +521,8 @@ impl<D: Disk> Engine<D> {
         let made = match &mut self.spare {
             Some(spare) if spare.is_fully_reserved => return Ok(()),
             Some(spare) => spare.top_up(&self.shared, &self.config),
-            None => create_spare(&self.shared, &self.config, &mut self.next_number).map(|made| self.spare = Some(made)),
+            None => create_spare(&self.shared, &self.config, &mut self.next_number)
+                .map(|made| self.spare = Some(made)),
         };
         self.update_reserve_stats();
         made.map_err(|error| self.failed(error))?;
@@ -496,7 +558,10 @@ impl<D: Disk> Engine<D> {
 
     fn update_reserve_stats(&self) {
         let in_tail = self.active.as_ref().map_or(0, ActiveSuperblock::reserve_left);
-        let in_spare = self.spare.as_ref().map_or(0, |spare| spare.reserve_bytes.saturating_sub(RECORDS_START));
+        let in_spare = self
+            .spare
+            .as_ref()
+            .map_or(0, |spare| spare.reserve_bytes.saturating_sub(RECORDS_START));
         self.shared.reserve_bytes.store(in_tail + in_spare, Relaxed);
     }
 
@@ -522,7 +587,8 @@ impl<D: Disk> Engine<D> {
     /// Seals superblocks for which the disk had no space before.
     fn seal_pending(&mut self) {
         for mut tail in std::mem::take(&mut self.unsealed) {
-            if self.shared.read_only_reason().is_none() && self.write_footer_of(&mut tail).is_err() {
+            if self.shared.read_only_reason().is_none() && self.write_footer_of(&mut tail).is_err()
+            {
                 self.unsealed.push(tail);
             }
         }
@@ -550,7 +616,9 @@ fn op_identity(op: &WriteOp) -> OpIdentity {
     match op {
         WriteOp::Put(put) => OpIdentity::Put(put.key()),
         WriteOp::Delete(key) => OpIdentity::Delete(*key),
-        WriteOp::Move(Move { entry, .. }) => OpIdentity::Move { key: entry.key, sequence: entry.sequence },
+        WriteOp::Move(Move { entry, .. }) => {
+            OpIdentity::Move { key: entry.key, sequence: entry.sequence }
+        }
     }
 }
 
@@ -558,7 +626,8 @@ fn op_identity(op: &WriteOp) -> OpIdentity {
 fn independent_prefix(ops: &[WriteOp]) -> usize {
     let mut identities: HashSet<OpIdentity> = HashSet::new();
     let mut keys: HashSet<ChunkKey> = HashSet::new();
-    let conflict = ops.iter().position(|op| identities.insert(op_identity(op)) && !keys.insert(op.key()));
+    let conflict =
+        ops.iter().position(|op| identities.insert(op_identity(op)) && !keys.insert(op.key()));
     conflict.unwrap_or(ops.len())
 }
 

@@ -117,7 +117,9 @@ impl<F> SuperblockEntry<F> {
             number: self.superblock.number,
             sealed: stats.sealed,
             file_bytes: stats.file_bytes,
-            allocated_bytes: disk.allocated_bytes(&self.superblock.file).unwrap_or(stats.file_bytes),
+            allocated_bytes: disk
+                .allocated_bytes(&self.superblock.file)
+                .unwrap_or(stats.file_bytes),
             live_chunks: stats.live_chunks,
             live_bytes: stats.live_bytes,
             tombstones: stats.tombstones,
@@ -143,7 +145,10 @@ impl<F> Default for SuperblockSet<F> {
 
 impl<F> SuperblockSet<F> {
     pub(crate) fn add(&mut self, superblock: Arc<Superblock<F>>, stats: SuperblockStats) {
-        self.held.insert(superblock.number, SuperblockEntry { superblock, stats, not_worth_compacting_at: None });
+        self.held.insert(
+            superblock.number,
+            SuperblockEntry { superblock, stats, not_worth_compacting_at: None },
+        );
     }
 
     pub(crate) fn remove(&mut self, number: u32) {
@@ -196,13 +201,15 @@ impl<F> SuperblockSet<F> {
 
     /// Whether there are records without a footer, besides those of the current superblock.
     pub(crate) fn has_unlisted_records(&self) -> bool {
-        self.has_unread_records() || self.iter().any(|held| held.stats.is_abandoned && !held.stats.sealed)
+        self.has_unread_records()
+            || self.iter().any(|held| held.stats.is_abandoned && !held.stats.sealed)
     }
 
     /// The lowest number of a file other than `except` in which damaged bytes may have been records.
     pub(crate) fn lowest_quarantined(&self, except: u32) -> Option<u32> {
-        let is_quarantined =
-            |held: &&SuperblockEntry<F>| held.stats.quarantined_bytes > 0 && held.superblock.number != except;
+        let is_quarantined = |held: &&SuperblockEntry<F>| {
+            held.stats.quarantined_bytes > 0 && held.superblock.number != except
+        };
         self.iter().find(is_quarantined).map(|held| held.superblock.number)
     }
 }

@@ -102,14 +102,18 @@ const TRAILER_MAGIC: [u8; 4] = *b"VSFT";
 const CRC_BYTES: usize = 4;
 
 const _: () = assert!(RECORDS_START.is_multiple_of(BLOCK_BYTES));
+const _: () = assert!(
+    BLOCK_BYTES.is_multiple_of(RECORD_HEADER_BYTES as u64),
+    "a header never crosses a 512-byte sector"
+);
 const _: () =
-    assert!(BLOCK_BYTES.is_multiple_of(RECORD_HEADER_BYTES as u64), "a header never crosses a 512-byte sector");
-const _: () = assert!(BLOCK_BYTES.is_multiple_of(ENTRY_BYTES as u64) && TRAILER_BYTES == ENTRY_BYTES);
+    assert!(BLOCK_BYTES.is_multiple_of(ENTRY_BYTES as u64) && TRAILER_BYTES == ENTRY_BYTES);
 const _: () = assert!(48 + 4044 + CRC_BYTES == FILE_HEADER_BYTES);
 const _: () = assert!(72 + TAG_BYTES + 36 + CRC_BYTES == RECORD_HEADER_BYTES);
 const _: () = assert!(57 + 7 == ENTRY_BYTES);
 const _: () = assert!(36 + 24 + CRC_BYTES == TRAILER_BYTES);
-const _: () = assert!(SUPERBLOCK_BYTES_MAX / BLOCK_BYTES <= 1 << 18, "the index keeps 18 bits of a block");
+const _: () =
+    assert!(SUPERBLOCK_BYTES_MAX / BLOCK_BYTES <= 1 << 18, "the index keeps 18 bits of a block");
 const _: () = assert!(CHUNK_BYTES_MAX < 1 << 22, "the index keeps 22 bits of a length");
 
 /// Part of every CRC in a superblock, so that records of other files are never accepted.
@@ -253,9 +257,15 @@ impl RecordHeader {
     }
 
     /// The header, if it is valid at `offset` of the file with this salt.
-    pub(crate) fn decode(bytes: &[u8; RECORD_HEADER_BYTES], salt: Salt, offset: u64) -> Option<Self> {
+    pub(crate) fn decode(
+        bytes: &[u8; RECORD_HEADER_BYTES],
+        salt: Salt,
+        offset: u64,
+    ) -> Option<Self> {
         let crc = u32_at(bytes, RECORD_HEADER_BYTES - CRC_BYTES);
-        if bytes[..4] != RECORD_MAGIC || crc != salt.crc(offset, &bytes[..RECORD_HEADER_BYTES - CRC_BYTES]) {
+        if bytes[..4] != RECORD_MAGIC
+            || crc != salt.crc(offset, &bytes[..RECORD_HEADER_BYTES - CRC_BYTES])
+        {
             return None;
         }
         let payload_bytes = u32_at(bytes, 8);
@@ -293,7 +303,8 @@ impl FooterEntry {
     }
 
     fn encode(&self) -> [u8; ENTRY_BYTES] {
-        let block = u32::try_from(self.offset / BLOCK_BYTES).expect("a superblock has at most 2^18 blocks");
+        let block =
+            u32::try_from(self.offset / BLOCK_BYTES).expect("a superblock has at most 2^18 blocks");
         let mut out = [0; ENTRY_BYTES];
         out[..32].copy_from_slice(&self.key.hash.0);
         out[32..40].copy_from_slice(&self.key.asset.0.to_le_bytes());
@@ -342,7 +353,9 @@ impl Trailer {
     pub(crate) fn decode(bytes: &[u8; TRAILER_BYTES], salt: Salt, file_bytes: u64) -> Option<Self> {
         let offset = file_bytes.checked_sub(TRAILER_BYTES as u64)?;
         let crc = u32_at(bytes, TRAILER_BYTES - CRC_BYTES);
-        if bytes[..4] != TRAILER_MAGIC || crc != salt.crc(offset, &bytes[..TRAILER_BYTES - CRC_BYTES]) {
+        if bytes[..4] != TRAILER_MAGIC
+            || crc != salt.crc(offset, &bytes[..TRAILER_BYTES - CRC_BYTES])
+        {
             return None;
         }
         let trailer = Self::read(bytes);
@@ -451,7 +464,9 @@ mod tests {
 
     #[test]
     fn impossible_lengths_are_refused_even_with_a_good_crc() {
-        for (kind, bytes) in [(StoredKind::Chunk, 0), (StoredKind::Chunk, (2 << 20) + 1), (StoredKind::Tombstone, 1)] {
+        for (kind, bytes) in
+            [(StoredKind::Chunk, 0), (StoredKind::Chunk, (2 << 20) + 1), (StoredKind::Tombstone, 1)]
+        {
             assert_eq!(RecordHeader::decode(&record(kind, bytes).encode(SALT, 0), SALT, 0), None);
         }
         let tombstone = record(StoredKind::Tombstone, 0);

@@ -17,13 +17,16 @@ use super::{
     cipher::KeyRing,
     disk::{Disk, EngineConfig},
     format::{
-        FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name,
-        record_bytes,
+        FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FooterEntry, RECORDS_START,
+        SUPERBLOCK_BYTES_MAX, file_name, record_bytes,
     },
     index::IndexEntry,
     inspect::{InspectError, OpenSuperblock, open_by_number, superblock_numbers},
     reader::EngineShared,
-    recovery::{self, OpenError, RecoveryFinding, RecoveryReport, is_superseded, may_be_empty, newest_of_each},
+    recovery::{
+        self, OpenError, RecoveryFinding, RecoveryReport, is_superseded, may_be_empty,
+        newest_of_each,
+    },
     scan::{Footer, Scan, ScannedBlock, walk_records},
 };
 
@@ -123,7 +126,9 @@ impl SuperblockIssue {
             Self::Recovery(RecoveryFinding::TornTail { .. }) => "torn_tail",
             Self::Recovery(RecoveryFinding::Withheld { .. }) => "withheld",
             Self::Recovery(RecoveryFinding::NotSealed { .. }) => "not_sealed",
-            Self::Recovery(RecoveryFinding::FooterDamaged { .. }) | Self::FooterDamaged { .. } => "footer_damaged",
+            Self::Recovery(RecoveryFinding::FooterDamaged { .. }) | Self::FooterDamaged { .. } => {
+                "footer_damaged"
+            }
             Self::UnlistedRecords { .. } => "not_listed",
             Self::Unsealed { .. } => "unsealed",
             Self::EmptyFile { .. } => "never_begun",
@@ -132,7 +137,9 @@ impl SuperblockIssue {
             Self::WrongDirectory { .. } => "other_directory",
             Self::WrongNumber { .. } => "other_number",
             Self::TooLong { .. } => "too_long",
-            Self::Recovery(RecoveryFinding::Unreadable { .. }) | Self::Unreadable { .. } => "unreadable",
+            Self::Recovery(RecoveryFinding::Unreadable { .. }) | Self::Unreadable { .. } => {
+                "unreadable"
+            }
         }
     }
 
@@ -141,7 +148,9 @@ impl SuperblockIssue {
     pub fn is_crash_leftover(&self) -> bool {
         matches!(
             self,
-            Self::Recovery(RecoveryFinding::TornTail { .. }) | Self::Unsealed { .. } | Self::EmptyFile { .. }
+            Self::Recovery(RecoveryFinding::TornTail { .. })
+                | Self::Unsealed { .. }
+                | Self::EmptyFile { .. }
         )
     }
 
@@ -152,8 +161,12 @@ impl SuperblockIssue {
             Self::FooterDamaged { .. } => Some("footer rebuilt"),
             Self::Unsealed { .. } => Some("sealed"),
             Self::EmptyFile { .. } => Some("removed, it held nothing"),
-            Self::DamagedHeaderCopy { .. } => Some("copy of the file header written again from the other"),
-            Self::Recovery(RecoveryFinding::Withheld { .. }) => Some("records read from the disk, synced and sealed"),
+            Self::DamagedHeaderCopy { .. } => {
+                Some("copy of the file header written again from the other")
+            }
+            Self::Recovery(RecoveryFinding::Withheld { .. }) => {
+                Some("records read from the disk, synced and sealed")
+            }
             _ => None,
         }
     }
@@ -168,19 +181,31 @@ impl fmt::Display for SuperblockIssue {
         match self {
             Self::Recovery(_) => Ok(()),
             Self::FooterDamaged { .. } => f.write_str("the footer is damaged"),
-            Self::UnlistedRecords { records, .. } => write!(f, "{records} valid records are missing from the footer"),
+            Self::UnlistedRecords { records, .. } => {
+                write!(f, "{records} valid records are missing from the footer")
+            }
             Self::Unsealed { records, .. } => write!(f, "not sealed, {records} records"),
             Self::EmptyFile { .. } => f.write_str("no file header and no records"),
-            Self::DamagedHeaderCopy { .. } => f.write_str("one of two copies of the file header is damaged"),
+            Self::DamagedHeaderCopy { .. } => {
+                f.write_str("one of two copies of the file header is damaged")
+            }
             Self::Newer { version, .. } => {
-                write!(f, "written by a newer release (format {version}, this one reads {FORMAT_VERSION})")
+                write!(
+                    f,
+                    "written by a newer release (format {version}, this one reads {FORMAT_VERSION})"
+                )
             }
             Self::WrongDirectory { found, expected, .. } => {
                 write!(f, "belongs to data directory {found}, not to {expected}")
             }
-            Self::WrongNumber { found, .. } => write!(f, "the file header says that it is superblock {found}"),
+            Self::WrongNumber { found, .. } => {
+                write!(f, "the file header says that it is superblock {found}")
+            }
             Self::TooLong { bytes, .. } => {
-                write!(f, "{bytes} bytes long, where at most {SUPERBLOCK_BYTES_MAX} are a superblock's")
+                write!(
+                    f,
+                    "{bytes} bytes long, where at most {SUPERBLOCK_BYTES_MAX} are a superblock's"
+                )
             }
             Self::Unreadable { why, .. } => write!(f, "cannot be read: {why}"),
         }
@@ -234,7 +259,11 @@ struct Checker<'a, D: Disk> {
 ///
 /// # Errors
 /// When the directory cannot be read at all.
-pub fn check<D: Disk>(disk: &D, check: CheckOptions, progress: &mut dyn FnMut(u64)) -> io::Result<CheckReport> {
+pub fn check<D: Disk>(
+    disk: &D,
+    check: CheckOptions,
+    progress: &mut dyn FnMut(u64),
+) -> io::Result<CheckReport> {
     let (entries, suspects, checked) = (Vec::new(), Vec::new(), CheckReport::default());
     let mut checking = Checker { disk, check, progress, entries, suspects, checked };
     let numbers = superblock_numbers(disk)?;
@@ -265,7 +294,9 @@ impl<D: Disk> Checker<'_, D> {
         }
         match file.key_id.map(|id| self.check.keys.get(id)).transpose() {
             Ok(key) => file.key = key,
-            Err(missing) => self.add_issue(SuperblockIssue::Unreadable { superblock, why: missing.to_string() }),
+            Err(missing) => {
+                self.add_issue(SuperblockIssue::Unreadable { superblock, why: missing.to_string() })
+            }
         }
         if file.damaged_copy.is_some() {
             self.add_issue(SuperblockIssue::DamagedHeaderCopy { superblock });
@@ -283,7 +314,9 @@ impl<D: Disk> Checker<'_, D> {
         }
         if file.file_bytes <= RECORDS_START {
             if !may_be_empty {
-                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::Truncated { superblock }));
+                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::Truncated {
+                    superblock,
+                }));
             }
             return;
         }
@@ -308,11 +341,19 @@ impl<D: Disk> Checker<'_, D> {
             false => SuperblockIssue::Recovery(RecoveryFinding::Truncated { superblock }),
         };
         let flaw = match why {
-            InspectError::Newer(version) => SuperblockIssue::Newer { superblock, version: *version },
-            InspectError::Io(error) => SuperblockIssue::Unreadable { superblock, why: error.to_string() },
+            InspectError::Newer(version) => {
+                SuperblockIssue::Newer { superblock, version: *version }
+            }
+            InspectError::Io(error) => {
+                SuperblockIssue::Unreadable { superblock, why: error.to_string() }
+            }
             InspectError::Empty => holds_nothing(),
-            InspectError::Damaged if begun(self.disk).is_ok_and(|bytes| bytes <= RECORDS_START) => holds_nothing(),
-            InspectError::Damaged => SuperblockIssue::Recovery(RecoveryFinding::HeaderLost { superblock }),
+            InspectError::Damaged if begun(self.disk).is_ok_and(|bytes| bytes <= RECORDS_START) => {
+                holds_nothing()
+            }
+            InspectError::Damaged => {
+                SuperblockIssue::Recovery(RecoveryFinding::HeaderLost { superblock })
+            }
         };
         self.add_issue(flaw);
     }
@@ -320,21 +361,31 @@ impl<D: Disk> Checker<'_, D> {
     /// Compares the entries of a valid footer with the headers of their records.
     fn check_headers(&mut self, file: &OpenSuperblock<D::File>, entries: Vec<FooterEntry>) {
         for entry in entries {
-            let is_present =
-                file.header_at(self.disk, entry.offset).is_some_and(|header| header.entry(entry.offset) == entry);
+            let is_present = file
+                .header_at(self.disk, entry.offset)
+                .is_some_and(|header| header.entry(entry.offset) == entry);
             self.entry(file.number, &entry, is_present);
         }
     }
 
     /// Compares the entries of a valid footer with everything in the file.
-    fn check_sealed(&mut self, file: &OpenSuperblock<D::File>, entries: Vec<FooterEntry>, end: u64, quarantined: bool) {
+    fn check_sealed(
+        &mut self,
+        file: &OpenSuperblock<D::File>,
+        entries: Vec<FooterEntry>,
+        end: u64,
+        quarantined: bool,
+    ) {
         let (scan, mut sound) = self.scan(file, end);
         for entry in entries {
             let is_present = sound.remove(&entry.offset).is_some_and(|found| found == entry);
             self.entry(file.number, &entry, is_present);
         }
         if !sound.is_empty() {
-            self.add_issue(SuperblockIssue::UnlistedRecords { superblock: file.number, records: sound.len() });
+            self.add_issue(SuperblockIssue::UnlistedRecords {
+                superblock: file.number,
+                records: sound.len(),
+            });
         }
         if quarantined {
             self.add_corrupt_ranges(file.number, &scan, scan.durable_to);
@@ -370,7 +421,10 @@ impl<D: Disk> Checker<'_, D> {
         } else {
             self.add_issue(SuperblockIssue::Unsealed { superblock, records: scan.entries.len() });
             if torn > 0 {
-                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::TornTail { superblock, bytes: torn }));
+                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::TornTail {
+                    superblock,
+                    bytes: torn,
+                }));
             }
         }
         if self.check.failed_fsync {
@@ -378,7 +432,10 @@ impl<D: Disk> Checker<'_, D> {
             scan.keep_below(durable_to);
             if scan.entries.len() < all {
                 let records = all - scan.entries.len();
-                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock, records }));
+                self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::Withheld {
+                    superblock,
+                    records,
+                }));
             }
         }
         if scan.incomplete || *footer == Footer::Unreadable {
@@ -392,17 +449,22 @@ impl<D: Disk> Checker<'_, D> {
     fn scan(&self, file: &OpenSuperblock<D::File>, end: u64) -> (Scan, HashMap<u64, FooterEntry>) {
         let (mut scan, mut sound) = (Scan::default(), HashMap::new());
         let hashed = self.check.reads_payloads;
-        let complete = walk_records(self.disk, &file.file, file.salt, RECORDS_START, end, |offset, seen| match seen {
-            ScannedBlock::Record(header, payload) if hashed && file.has_wrong_hash(header, payload) => {
-                scan.add(offset, &ScannedBlock::BadPayload(header, Some(payload)));
-            }
-            seen => {
-                if let ScannedBlock::Record(header, _) = &seen {
-                    sound.insert(offset, header.entry(offset));
+        let complete =
+            walk_records(self.disk, &file.file, file.salt, RECORDS_START, end, |offset, seen| {
+                match seen {
+                    ScannedBlock::Record(header, payload)
+                        if hashed && file.has_wrong_hash(header, payload) =>
+                    {
+                        scan.add(offset, &ScannedBlock::BadPayload(header, Some(payload)));
+                    }
+                    seen => {
+                        if let ScannedBlock::Record(header, _) = &seen {
+                            sound.insert(offset, header.entry(offset));
+                        }
+                        scan.add(offset, &seen);
+                    }
                 }
-                scan.add(offset, &seen);
-            }
-        });
+            });
         scan.incomplete = !complete;
         scan.durable_to = scan.durable_to.min(end);
         (scan, sound)
@@ -441,7 +503,9 @@ impl<D: Disk> Checker<'_, D> {
         suspects.sort_by_key(|suspect| (suspect.superblock, suspect.offset));
         suspects.dedup_by_key(|suspect| (suspect.superblock, suspect.offset));
         for SuspectRange { superblock, offset, bytes, record } in suspects {
-            if record.is_some_and(|record| is_superseded(&checked.newest, &IndexEntry::new(superblock, &record))) {
+            if record.is_some_and(|record| {
+                is_superseded(&checked.newest, &IndexEntry::new(superblock, &record))
+            }) {
                 continue;
             }
             let chunk = record.map(|record| record.key);
@@ -476,16 +540,20 @@ pub fn fix<D: Disk>(disk: D, config: &EngineConfig) -> Result<RecoveryReport, Op
             continue;
         }
         if config.failed_fsync {
-            disk.sync(&file.file).and_then(|()| disk.drop_cache(&file.file, 0, file.file_bytes)).map_err(io(&name))?;
+            disk.sync(&file.file)
+                .and_then(|()| disk.drop_cache(&file.file, 0, file.file_bytes))
+                .map_err(io(&name))?;
         }
         if let Some(copy) = file.damaged_copy {
-            let header = FileHeader { number, dir: file.dir, salt: file.salt, key: file.key_id }.encode();
+            let header =
+                FileHeader { number, dir: file.dir, salt: file.salt, key: file.key_id }.encode();
             let written = disk.write_at(&file.file, &[&header], (copy * FILE_HEADER_BYTES) as u64);
             written.and_then(|()| disk.sync(&file.file)).map_err(io(&name))?;
         }
     }
     let shared = EngineShared::new(disk, config.keys.clone());
-    let recovered = recovery::recover(&shared, &EngineConfig { failed_fsync: false, ..config.clone() })?;
+    let recovered =
+        recovery::recover(&shared, &EngineConfig { failed_fsync: false, ..config.clone() })?;
     shared.sync_dir().map_err(io("."))?;
     match shared.read_only_reason() {
         Some(why) => Err(io(".")(io::Error::other(why.to_string()))),

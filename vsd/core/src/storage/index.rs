@@ -87,15 +87,23 @@ impl Index {
     pub(crate) fn new(mut entries: Vec<IndexEntry>) -> Self {
         debug_assert!(entries.is_sorted_by(|a, b| a.key < b.key));
         entries.shrink_to_fit();
-        let payload_bytes = entries.iter().map(|entry| u64::from(entry.location.payload_bytes())).sum();
-        Self { chunks: entries.len() as u64, payload_bytes, memtable: BTreeMap::new(), runs: vec![Arc::new(entries)] }
+        let payload_bytes =
+            entries.iter().map(|entry| u64::from(entry.location.payload_bytes())).sum();
+        Self {
+            chunks: entries.len() as u64,
+            payload_bytes,
+            memtable: BTreeMap::new(),
+            runs: vec![Arc::new(entries)],
+        }
     }
 
     /// Where the chunk is stored, if it is.
     pub(crate) fn get(&self, key: &ChunkKey) -> Option<&IndexEntry> {
         let in_run = |run: &'_ Run| run.binary_search_by_key(key, |entry| entry.key).ok();
-        let newest =
-            self.memtable.get(key).or_else(|| self.runs.iter().rev().find_map(|run| in_run(run).map(|at| &run[at])));
+        let newest = self
+            .memtable
+            .get(key)
+            .or_else(|| self.runs.iter().rev().find_map(|run| in_run(run).map(|at| &run[at])));
         newest.filter(|entry| !entry.is_tombstone())
     }
 
@@ -130,7 +138,8 @@ impl Index {
             && oldest.iter().any(IndexEntry::is_tombstone)
         {
             // nothing older is left to hide
-            *oldest = Arc::new(oldest.iter().filter(|entry| !entry.is_tombstone()).copied().collect());
+            *oldest =
+                Arc::new(oldest.iter().filter(|entry| !entry.is_tombstone()).copied().collect());
         }
         runs
     }
@@ -141,7 +150,12 @@ impl Index {
     }
 
     /// Up to `max` keys after `after` whose leading hash bits are in `leading`, in order.
-    pub(crate) fn list(&self, leading: &RangeInclusive<u64>, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
+    pub(crate) fn list(
+        &self,
+        leading: &RangeInclusive<u64>,
+        after: Option<ChunkKey>,
+        max: usize,
+    ) -> Vec<ChunkKey> {
         let mut first = Hash([0; 32]);
         first.0[..8].copy_from_slice(&leading.start().to_be_bytes());
         let first = ChunkKey { hash: first, asset: AssetId(0) };
@@ -158,14 +172,18 @@ impl Index {
                 Bound::Excluded(after) => entry.key <= after,
                 _ => entry.key < first,
             });
-            sources.push((Box::new(run[from..].iter()) as Box<dyn Iterator<Item = &IndexEntry>>).peekable());
+            sources.push(
+                (Box::new(run[from..].iter()) as Box<dyn Iterator<Item = &IndexEntry>>).peekable(),
+            );
         }
         let mut keys = Vec::new();
         while keys.len() < max
-            && let Some(key) = sources.iter_mut().filter_map(|source| source.peek().map(|entry| entry.key)).min()
+            && let Some(key) =
+                sources.iter_mut().filter_map(|source| source.peek().map(|entry| entry.key)).min()
             && key.hash.leading_u64() <= *leading.end()
         {
-            let mut having = sources.iter_mut().filter_map(|source| source.next_if(|entry| entry.key == key));
+            let mut having =
+                sources.iter_mut().filter_map(|source| source.next_if(|entry| entry.key == key));
             let newest = having.next();
             keys.extend(newest.filter(|entry| !entry.is_tombstone()).map(|entry| entry.key));
             having.for_each(drop);
@@ -208,7 +226,10 @@ mod tests {
     fn packed_location_round_trips_at_its_limits() {
         for (number, block, bytes) in [(0, 0, 0), ((1 << 24) - 1, (1 << 18) - 1, 2 << 20)] {
             let place = PackedLocation::new(number, block * BLOCK_BYTES, bytes);
-            assert_eq!((place.number(), place.offset(), place.payload_bytes()), (number, block * BLOCK_BYTES, bytes));
+            assert_eq!(
+                (place.number(), place.offset(), place.payload_bytes()),
+                (number, block * BLOCK_BYTES, bytes)
+            );
         }
     }
 

@@ -13,9 +13,9 @@ use super::{
     cipher::{KeyId, StorageKey},
     disk::Disk,
     format::{
-        BLOCK_BYTES, FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FileHeaderCheck, FooterEntry, RECORD_HEADER_BYTES,
-        RECORDS_START, RecordHeader, SUPERBLOCK_BYTES_MAX, Salt, StoredKind, TRAILER_BYTES, Trailer, file_name,
-        file_number, footer_bytes, format_version, record_bytes,
+        BLOCK_BYTES, FILE_HEADER_BYTES, FORMAT_VERSION, FileHeader, FileHeaderCheck, FooterEntry,
+        RECORD_HEADER_BYTES, RECORDS_START, RecordHeader, SUPERBLOCK_BYTES_MAX, Salt, StoredKind,
+        TRAILER_BYTES, Trailer, file_name, file_number, footer_bytes, format_version, record_bytes,
     },
     scan::{Footer, Scan, ScannedBlock, footer, walk_records},
 };
@@ -129,7 +129,10 @@ pub fn superblock_numbers<D: Disk>(disk: &D) -> io::Result<Vec<u32>> {
 
 /// # Errors
 /// When it has no valid header.
-pub fn open_by_number<D: Disk>(disk: &D, number: u32) -> Result<OpenSuperblock<D::File>, InspectError> {
+pub fn open_by_number<D: Disk>(
+    disk: &D,
+    number: u32,
+) -> Result<OpenSuperblock<D::File>, InspectError> {
     open_superblock(disk, &file_name(number))
 }
 
@@ -137,7 +140,10 @@ pub fn open_by_number<D: Disk>(disk: &D, number: u32) -> Result<OpenSuperblock<D
 ///
 /// # Errors
 /// When it has no valid header.
-pub fn open_superblock<D: Disk>(disk: &D, name: &str) -> Result<OpenSuperblock<D::File>, InspectError> {
+pub fn open_superblock<D: Disk>(
+    disk: &D,
+    name: &str,
+) -> Result<OpenSuperblock<D::File>, InspectError> {
     let file = disk.open(name)?;
     let file_bytes = disk.size(&file)?;
     let mut sound = None;
@@ -148,20 +154,31 @@ pub fn open_superblock<D: Disk>(disk: &D, name: &str) -> Result<OpenSuperblock<D
         let read = match disk.read_at(&file, &mut bytes, (copy * FILE_HEADER_BYTES) as u64) {
             Ok(()) => FileHeader::decode(&bytes),
             Err(error) => {
-                unread = Some(error).filter(|error| error.kind() != io::ErrorKind::UnexpectedEof).or(unread);
+                unread = Some(error)
+                    .filter(|error| error.kind() != io::ErrorKind::UnexpectedEof)
+                    .or(unread);
                 FileHeaderCheck::Damaged
             }
         };
         match read {
             FileHeaderCheck::Newer(version) => return Err(InspectError::Newer(version)),
-            FileHeaderCheck::Valid(header) if sound.is_none_or(|first| first == header) => sound = Some(header),
+            FileHeaderCheck::Valid(header) if sound.is_none_or(|first| first == header) => {
+                sound = Some(header)
+            }
             FileHeaderCheck::Valid(_) | FileHeaderCheck::Damaged => damaged_copy = Some(copy),
         }
     }
     match (sound, unread) {
-        (Some(FileHeader { number, dir, salt, key }), _) => {
-            Ok(OpenSuperblock { number, dir, file_bytes, damaged_copy, file, salt, key_id: key, key: None })
-        }
+        (Some(FileHeader { number, dir, salt, key }), _) => Ok(OpenSuperblock {
+            number,
+            dir,
+            file_bytes,
+            damaged_copy,
+            file,
+            salt,
+            key_id: key,
+            key: None,
+        }),
         (None, Some(error)) => Err(error.into()),
         (None, None) if file_bytes == 0 => Err(InspectError::Empty),
         (None, None) => Err(InspectError::Damaged),
@@ -190,7 +207,8 @@ impl<F: Send + Sync> OpenSuperblock<F> {
         let mut bytes = [0; TRAILER_BYTES];
         let end = self.readable_bytes();
         end.checked_sub(TRAILER_BYTES as u64).is_some_and(|offset| {
-            disk.read_at(&self.file, &mut bytes, offset).is_ok() && Trailer::is_damaged(&bytes, self.salt, end)
+            disk.read_at(&self.file, &mut bytes, offset).is_ok()
+                && Trailer::is_damaged(&bytes, self.salt, end)
         })
     }
 
@@ -208,11 +226,13 @@ impl<F: Send + Sync> OpenSuperblock<F> {
             Footer::Unreadable => FooterState::Unreadable,
         };
         let (mut records, mut scan) = (Vec::new(), Scan::default());
-        let complete = walk_records(disk, &self.file, self.salt, RECORDS_START, end, |offset, seen| {
-            scan.add(offset, &seen);
-            records.extend(self.record(offset, &seen));
-        });
-        let bad = scan.bad.into_iter().filter(|bad| bad.record.is_none()).map(|bad| bad.range).collect();
+        let complete =
+            walk_records(disk, &self.file, self.salt, RECORDS_START, end, |offset, seen| {
+                scan.add(offset, &seen);
+                records.extend(self.record(offset, &seen));
+            });
+        let bad =
+            scan.bad.into_iter().filter(|bad| bad.record.is_none()).map(|bad| bad.range).collect();
         SuperblockContents { footer, records, bad, complete }
     }
 
@@ -241,7 +261,11 @@ impl<F: Send + Sync> OpenSuperblock<F> {
     }
 
     /// The valid record header at `offset`, if any.
-    pub(crate) fn header_at<D: Disk<File = F>>(&self, disk: &D, offset: u64) -> Option<RecordHeader> {
+    pub(crate) fn header_at<D: Disk<File = F>>(
+        &self,
+        disk: &D,
+        offset: u64,
+    ) -> Option<RecordHeader> {
         let mut bytes = [0; RECORD_HEADER_BYTES];
         disk.read_at(&self.file, &mut bytes, offset).ok()?;
         RecordHeader::decode(&bytes, self.salt, offset)
@@ -251,8 +275,11 @@ impl<F: Send + Sync> OpenSuperblock<F> {
     fn read<D: Disk<File = F>>(&self, disk: &D, offset: u64) -> Option<RecordInfo> {
         let header = self.header_at(disk, offset)?;
         let mut payload = vec![0; header.payload_bytes as usize];
-        let seen = match disk.read_at(&self.file, &mut payload, offset + RECORD_HEADER_BYTES as u64) {
-            Ok(()) if crc32c::crc32c(&payload) == header.payload_crc => ScannedBlock::Record(&header, &payload),
+        let seen = match disk.read_at(&self.file, &mut payload, offset + RECORD_HEADER_BYTES as u64)
+        {
+            Ok(()) if crc32c::crc32c(&payload) == header.payload_crc => {
+                ScannedBlock::Record(&header, &payload)
+            }
             Ok(()) => ScannedBlock::BadPayload(&header, Some(&payload)),
             Err(_) => ScannedBlock::BadPayload(&header, None),
         };
@@ -261,14 +288,18 @@ impl<F: Send + Sync> OpenSuperblock<F> {
 
     fn record(&self, offset: u64, seen: &ScannedBlock<'_>) -> Option<RecordInfo> {
         let (header, payload) = match seen {
-            ScannedBlock::Record(header, _) if self.key_id.is_some() && header.kind == StoredKind::Chunk => {
+            ScannedBlock::Record(header, _)
+                if self.key_id.is_some() && header.kind == StoredKind::Chunk =>
+            {
                 (header, PayloadStatus::Encrypted)
             }
             ScannedBlock::Record(header, payload) if !self.has_wrong_hash(header, payload) => {
                 (header, PayloadStatus::Good)
             }
             ScannedBlock::Record(header, _) => (header, PayloadStatus::BadHash),
-            ScannedBlock::BadPayload(header, Some(payload)) if is_punched(payload) => (header, PayloadStatus::Punched),
+            ScannedBlock::BadPayload(header, Some(payload)) if is_punched(payload) => {
+                (header, PayloadStatus::Punched)
+            }
             ScannedBlock::BadPayload(header, Some(_)) => (header, PayloadStatus::BadCrc),
             ScannedBlock::BadPayload(header, None) => (header, PayloadStatus::Unreadable),
             ScannedBlock::NoRecord => return None,
@@ -309,7 +340,8 @@ impl<F: Send + Sync> OpenSuperblock<F> {
 
 /// Whether all of the payload after the header's block is zero.
 fn is_punched(payload: &[u8]) -> bool {
-    let first = usize::try_from(BLOCK_BYTES).map_or(usize::MAX, |block| block - RECORD_HEADER_BYTES);
+    let first =
+        usize::try_from(BLOCK_BYTES).map_or(usize::MAX, |block| block - RECORD_HEADER_BYTES);
     payload.get(first..).is_some_and(|rest| !rest.is_empty() && rest.iter().all(|byte| *byte == 0))
 }
 
@@ -356,7 +388,9 @@ pub fn newest_versions<D: Disk>(
             && file.dir == dir
         {
             let listed = file.find_entries(disk, &wanted);
-            newest.extend(listed.iter().map(|entry| (entry.key, (entry.sequence, file.number, entry.offset))));
+            newest.extend(
+                listed.iter().map(|entry| (entry.key, (entry.sequence, file.number, entry.offset))),
+            );
         }
     }
     newest.sort_unstable_by(|a, b| b.cmp(a));

@@ -44,8 +44,9 @@ pub use files::SuperblockInfo;
 pub use format::{FORMAT_VERSION, RECORDS_START, SUPERBLOCK_BYTES_MAX};
 pub use fsck::{CheckOptions, CheckReport, SuperblockIssue, check, fix};
 pub use inspect::{
-    FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind, RecordVersion,
-    SuperblockContents, find_records, newest_versions, open_by_number, open_superblock, superblock_numbers,
+    FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind,
+    RecordVersion, SuperblockContents, find_records, newest_versions, open_by_number,
+    open_superblock, superblock_numbers,
 };
 pub use op::{Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome};
 pub use reader::{ChunkReadError, EngineReader, Location, Stats};

@@ -34,7 +34,8 @@ impl BufferPool {
         // few sizes, so that buffers can be reused; pages past the length are never touched
         let size = (length + PAGE_BYTES).next_power_of_two();
         let mut idle = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let fitting = idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));
+        let fitting =
+            idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));
         drop(idle);
         let bytes = fitting.unwrap_or_else(|| vec![0; size]);
         // malloc gives 16 bytes past a page boundary, to which AMD's Zen 3 and 4 copy from the page cache many times slower
@@ -93,6 +94,8 @@ mod tests {
         assert_eq!(pool.0.lock().expect("sound").len(), 1);
         let many: Vec<_> = (0..100).map(|_| pool.take(2 << 20)).collect();
         drop(many);
-        assert!(pool.0.lock().expect("sound").iter().map(Vec::len).sum::<usize>() <= IDLE_BYTES_MAX);
+        assert!(
+            pool.0.lock().expect("sound").iter().map(Vec::len).sum::<usize>() <= IDLE_BYTES_MAX
+        );
     }
 }

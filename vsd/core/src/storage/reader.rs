@@ -50,7 +50,12 @@ impl<F> EngineState<F> {
 
     fn place(&self, key: &ChunkKey) -> Option<(PackedLocation, Arc<Superblock<F>>)> {
         let place = self.index.get(key)?.location;
-        Some((place, Arc::clone(self.files.get(place.number()).expect("what is indexed lies in an open file"))))
+        Some((
+            place,
+            Arc::clone(
+                self.files.get(place.number()).expect("what is indexed lies in an open file"),
+            ),
+        ))
     }
 }
 
@@ -136,10 +141,12 @@ impl<D: Disk> EngineShared<D> {
     /// After a failed sync the directory is read-only.
     pub(crate) fn sync(&self, file: &D::File) -> io::Result<()> {
         self.counters.fsyncs.fetch_add(1, Relaxed);
-        let failed =
-            |error: &io::Error| self.set_read_only(ReadOnlyReason::FailedFsync(format!("fsync failed: {error}")));
+        let failed = |error: &io::Error| {
+            self.set_read_only(ReadOnlyReason::FailedFsync(format!("fsync failed: {error}")))
+        };
         let synced = self.disk.sync(file);
-        let synced = if injected!(FsyncRetried) { synced.or_else(|_| self.disk.sync(file)) } else { synced };
+        let synced =
+            if injected!(FsyncRetried) { synced.or_else(|_| self.disk.sync(file)) } else { synced };
         synced.inspect_err(failed)
     }
 
@@ -147,7 +154,9 @@ impl<D: Disk> EngineShared<D> {
     pub(crate) fn sync_dir(&self) -> io::Result<()> {
         self.counters.fsyncs.fetch_add(1, Relaxed);
         let why = |error: &io::Error| format!("fsync of the directory failed: {error}");
-        self.disk.sync_dir().inspect_err(|error| self.set_read_only(ReadOnlyReason::FailedFsync(why(error))))
+        self.disk
+            .sync_dir()
+            .inspect_err(|error| self.set_read_only(ReadOnlyReason::FailedFsync(why(error))))
     }
 
     /// The first reason is kept.
@@ -161,7 +170,8 @@ impl<D: Disk> EngineShared<D> {
 
     /// The checked payload of `key`. If the chunk is moved during the read, it is read from its new location.
     pub(crate) fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
-        let (mut place, mut superblock) = self.state().place(key).ok_or(ChunkReadError::NotFound)?;
+        let (mut place, mut superblock) =
+            self.state().place(key).ok_or(ChunkReadError::NotFound)?;
         loop {
             let read = self.read(key, place, &superblock);
             let error = match read {
@@ -189,17 +199,17 @@ impl<D: Disk> EngineShared<D> {
         place: PackedLocation,
         superblock: &Superblock<D::File>,
     ) -> Result<(Bytes, Option<u32>), ChunkReadError> {
-        let corrupt = || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
+        let corrupt =
+            || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
         let mut record = self.pool.take(RECORD_HEADER_BYTES + place.payload_bytes() as usize);
         match self.disk.read_at(&superblock.file, record.as_mut(), place.offset()) {
             Ok(()) => {
-                let header = checked_header(record.as_ref(), key, place, superblock.salt).ok_or_else(corrupt)?;
+                let header = checked_header(record.as_ref(), key, place, superblock.salt)
+                    .ok_or_else(corrupt)?;
                 let payload = &mut record.as_mut()[RECORD_HEADER_BYTES..];
-                if superblock
-                    .key
-                    .as_ref()
-                    .is_some_and(|cipher| !cipher.decrypt(&superblock.salt.name_of(key), header.tag, payload))
-                {
+                if superblock.key.as_ref().is_some_and(|cipher| {
+                    !cipher.decrypt(&superblock.salt.name_of(key), header.tag, payload)
+                }) {
                     return Err(corrupt());
                 }
                 Ok((
@@ -214,7 +224,12 @@ impl<D: Disk> EngineShared<D> {
 }
 
 /// The header, if these bytes are the record of `key` at `place`.
-fn checked_header(record: &[u8], key: &ChunkKey, place: PackedLocation, salt: Salt) -> Option<RecordHeader> {
+fn checked_header(
+    record: &[u8],
+    key: &ChunkKey,
+    place: PackedLocation,
+    salt: Salt,
+) -> Option<RecordHeader> {
     let (header, payload) = record.split_first_chunk()?;
     let header = RecordHeader::decode(header, salt, place.offset())?;
     let is_valid = header.key == *key
@@ -246,7 +261,9 @@ impl ChunkReadError {
         match self {
             Self::NotFound => false,
             Self::Corrupt { .. } => true,
-            Self::Io(error) => error.raw_os_error().is_some_and(|errno| !TRANSIENT_ERRNOS.contains(&errno)),
+            Self::Io(error) => {
+                error.raw_os_error().is_some_and(|errno| !TRANSIENT_ERRNOS.contains(&errno))
+            }
         }
     }
 }
@@ -324,14 +341,24 @@ impl<D: Disk> EngineReader<D> {
         let (place, superblock) = self.0.state().place(key).ok_or(ChunkReadError::NotFound)?;
         if self.is_unlinked(key) {
             self.0.record_damaged_read(*key);
-            return Err(ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() });
+            return Err(ChunkReadError::Corrupt {
+                superblock: superblock.number,
+                offset: place.offset(),
+            });
         }
         // if that fails, the chunk is read from the page cache
-        let _ = self.0.disk.drop_cache(&superblock.file, place.offset(), record_bytes(place.payload_bytes()));
+        let _ = self.0.disk.drop_cache(
+            &superblock.file,
+            place.offset(),
+            record_bytes(place.payload_bytes()),
+        );
         let bytes = self.get(key)?;
         if Hash::of(&bytes) != key.hash {
             self.0.record_damaged_read(*key);
-            return Err(ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() });
+            return Err(ChunkReadError::Corrupt {
+                superblock: superblock.number,
+                offset: place.offset(),
+            });
         }
         // an earlier error may have been temporary, or the chunk was rewritten since
         self.0.damaged().remove(key);
@@ -344,10 +371,17 @@ impl<D: Disk> EngineReader<D> {
     /// Neighbours in hash order are at random places on disk. Damaged chunks count as readable, because they can be
     /// rewritten.
     #[must_use]
-    pub fn probe_sample(&self, readable: bool, after: Option<ChunkKey>, chunks: usize) -> (bool, Option<ChunkKey>) {
+    pub fn probe_sample(
+        &self,
+        readable: bool,
+        after: Option<ChunkKey>,
+        chunks: usize,
+    ) -> (bool, Option<ChunkKey>) {
         let mut sample = self.list(&(0..=u64::MAX), after, chunks);
         let missing = chunks - sample.len();
-        sample.extend(self.list(&(0..=u64::MAX), None, missing).into_iter().filter(|key| Some(*key) <= after));
+        sample.extend(
+            self.list(&(0..=u64::MAX), None, missing).into_iter().filter(|key| Some(*key) <= after),
+        );
         let mut last = after;
         let is_expected = |key: &ChunkKey| {
             last = Some(*key);
@@ -377,7 +411,12 @@ impl<D: Disk> EngineReader<D> {
 
     /// Up to `max` keys after `after` whose leading hash bits are in `leading`, in order.
     #[must_use]
-    pub fn list(&self, leading: &RangeInclusive<u64>, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
+    pub fn list(
+        &self,
+        leading: &RangeInclusive<u64>,
+        after: Option<ChunkKey>,
+        max: usize,
+    ) -> Vec<ChunkKey> {
         self.0.state().index.list(leading, after, max)
     }
 
@@ -403,7 +442,8 @@ impl<D: Disk> EngineReader<D> {
 
     pub(super) fn is_unlinked(&self, key: &ChunkKey) -> bool {
         let state = self.0.state();
-        let held = state.index.get(key).and_then(|entry| state.files.entry(entry.location.number()));
+        let held =
+            state.index.get(key).and_then(|entry| state.files.entry(entry.location.number()));
         held.is_some_and(|held| held.stats.is_unlinked)
     }
 
@@ -412,8 +452,12 @@ impl<D: Disk> EngineReader<D> {
     #[must_use]
     pub fn removed_file(&self) -> Option<u32> {
         let state = self.0.state();
-        let open: Vec<_> =
-            state.files.iter().filter(|held| !held.stats.is_unlinked).map(|held| held.superblock.number).collect();
+        let open: Vec<_> = state
+            .files
+            .iter()
+            .filter(|held| !held.stats.is_unlinked)
+            .map(|held| held.superblock.number)
+            .collect();
         drop(state);
         let names: HashSet<_> = self.0.disk.list().ok()?.into_iter().collect();
         // the newest first: it may be the one that is written to

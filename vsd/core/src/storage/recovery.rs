@@ -15,8 +15,8 @@ use super::{
     disk::{Disk, EngineConfig},
     files::{Superblock, SuperblockStats},
     format::{
-        FORMAT_VERSION, FileHeaderCheck, FooterEntry, RECORDS_START, RecoveredDamage, SUPERBLOCK_BYTES_MAX, file_name,
-        round_up_to_block,
+        FORMAT_VERSION, FileHeaderCheck, FooterEntry, RECORDS_START, RecoveredDamage,
+        SUPERBLOCK_BYTES_MAX, file_name, round_up_to_block,
     },
     index::{Index, IndexEntry},
     inspect::superblock_numbers,
@@ -29,7 +29,9 @@ use crate::mutants::injected;
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     /// Start the release that wrote it, or a later one.
-    #[error("{file} was written by a newer release (format {version}, this one reads {FORMAT_VERSION})")]
+    #[error(
+        "{file} was written by a newer release (format {version}, this one reads {FORMAT_VERSION})"
+    )]
     Newer { file: String, version: u32 },
     /// The configuration points to the wrong disk.
     #[error("{file} belongs to data directory {found}, not to {expected}")]
@@ -73,7 +75,10 @@ impl RecoveryFinding {
     pub fn is_loss(&self) -> bool {
         matches!(
             self,
-            Self::Quarantined { .. } | Self::Unreadable { .. } | Self::HeaderLost { .. } | Self::Withheld { .. }
+            Self::Quarantined { .. }
+                | Self::Unreadable { .. }
+                | Self::HeaderLost { .. }
+                | Self::Withheld { .. }
         )
     }
 }
@@ -91,19 +96,30 @@ impl fmt::Display for RecoveryFinding {
             Self::Quarantined { superblock, offset, bytes, chunk: None } => {
                 write!(f, "superblock {superblock}: {bytes} bytes at {offset} are damaged")
             }
-            Self::Unreadable { superblock, why } => write!(f, "superblock {superblock}: cannot be read: {why}"),
+            Self::Unreadable { superblock, why } => {
+                write!(f, "superblock {superblock}: cannot be read: {why}")
+            }
             Self::Truncated { superblock } => {
                 write!(f, "superblock {superblock}: nothing is left behind the file header")
             }
-            Self::HeaderLost { superblock } => write!(f, "superblock {superblock}: the file header is lost"),
+            Self::HeaderLost { superblock } => {
+                write!(f, "superblock {superblock}: the file header is lost")
+            }
             Self::FooterDamaged { superblock } => {
                 write!(f, "superblock {superblock}: the footer was damaged, rebuilt by scan")
             }
-            Self::TornTail { superblock, bytes } => write!(f, "superblock {superblock}: a torn tail of {bytes} bytes"),
-            Self::Withheld { superblock, records } => {
-                write!(f, "superblock {superblock}: {records} records withheld after a failed fsync")
+            Self::TornTail { superblock, bytes } => {
+                write!(f, "superblock {superblock}: a torn tail of {bytes} bytes")
             }
-            Self::NotSealed { superblock, why } => write!(f, "superblock {superblock}: not sealed: {why}"),
+            Self::Withheld { superblock, records } => {
+                write!(
+                    f,
+                    "superblock {superblock}: {records} records withheld after a failed fsync"
+                )
+            }
+            Self::NotSealed { superblock, why } => {
+                write!(f, "superblock {superblock}: not sealed: {why}")
+            }
         }
     }
 }
@@ -147,8 +163,10 @@ pub(crate) fn recover<D: Disk>(
         let why = "an fsync failed before the restart, and the directory was not checked since";
         shared.set_read_only(ReadOnlyReason::FailedFsync(why.to_owned()));
     }
-    let numbers = superblock_numbers(&shared.disk).map_err(|source| OpenError::Io { file: ".".to_owned(), source })?;
-    let mut found = ScannedFiles { entries: Vec::new(), unsealed: Vec::new(), findings: Vec::new() };
+    let numbers = superblock_numbers(&shared.disk)
+        .map_err(|source| OpenError::Io { file: ".".to_owned(), source })?;
+    let mut found =
+        ScannedFiles { entries: Vec::new(), unsealed: Vec::new(), findings: Vec::new() };
     let mut empty = None;
     for &number in &numbers {
         let Some((superblock, file_bytes)) =
@@ -171,11 +189,14 @@ pub(crate) fn recover<D: Disk>(
         }
     }
     // otherwise a file that was removed just before a crash may reappear later
-    let is_dir_synced = numbers.is_empty() || shared.read_only_reason().is_none() && shared.sync_dir().is_ok();
+    let is_dir_synced =
+        numbers.is_empty() || shared.read_only_reason().is_none() && shared.sync_dir().is_ok();
     let ScannedFiles { mut entries, unsealed, mut findings } = found;
     newest_of_each(&mut entries);
-    let unsealed =
-        unsealed.into_iter().filter_map(|file| seal_recovered(shared, file, &entries, &mut findings)).collect();
+    let unsealed = unsealed
+        .into_iter()
+        .filter_map(|file| seal_recovered(shared, file, &entries, &mut findings))
+        .collect();
     // everything that they hide is gone
     entries.retain(|entry| !entry.is_tombstone());
     let mut state = shared.state_mut();
@@ -186,7 +207,13 @@ pub(crate) fn recover<D: Disk>(
     drop(state);
     let empty = empty.filter(|_| shared.read_only_reason().is_none());
     let next_number = numbers.last().map_or(1, |last| last + 1);
-    Ok(RecoveredState { next_number, empty, unsealed, is_dir_synced, recovery: RecoveryReport { findings } })
+    Ok(RecoveredState {
+        next_number,
+        empty,
+        unsealed,
+        is_dir_synced,
+        recovery: RecoveryReport { findings },
+    })
 }
 
 /// Whether a crash may have left this superblock without records. That can be the last one and the one before.
@@ -217,9 +244,12 @@ fn open_file<D: Disk>(
     let (file_bytes, file) = match opened {
         Ok(opened) => opened,
         // this is a problem of the process, not of the file
-        Err(source) if is_too_many_open_files(&source) => return Err(OpenError::Io { file: name, source }),
+        Err(source) if is_too_many_open_files(&source) => {
+            return Err(OpenError::Io { file: name, source });
+        }
         Err(error) => {
-            findings.push(RecoveryFinding::Unreadable { superblock: number, why: error.to_string() });
+            findings
+                .push(RecoveryFinding::Unreadable { superblock: number, why: error.to_string() });
             shared.state_mut().files.unreadable.insert(number);
             return Ok(None);
         }
@@ -260,9 +290,15 @@ fn is_too_many_open_files(error: &io::Error) -> bool {
 
 impl<F: Send + Sync> ScannedFiles<F> {
     /// Adds the records of one file.
-    fn read<D: Disk<File = F>>(&mut self, shared: &EngineShared<D>, superblock: Arc<Superblock<F>>, file_bytes: u64) {
+    fn read<D: Disk<File = F>>(
+        &mut self,
+        shared: &EngineShared<D>,
+        superblock: Arc<Superblock<F>>,
+        file_bytes: u64,
+    ) {
         let number = superblock.number;
-        let mut stats = SuperblockStats { file_bytes, is_abandoned: true, ..SuperblockStats::default() };
+        let mut stats =
+            SuperblockStats { file_bytes, is_abandoned: true, ..SuperblockStats::default() };
         let readable = file_bytes.min(SUPERBLOCK_BYTES_MAX);
         let footer = footer(&shared.disk, &superblock.file, superblock.salt, readable);
         if let Footer::Sound { entries, quarantined_bytes } = footer {
@@ -272,7 +308,8 @@ impl<F: Send + Sync> ScannedFiles<F> {
             return;
         }
         let unsynced = injected!(TailNotSynced);
-        let synced = shared.read_only_reason().is_none() && (unsynced || shared.sync(&superblock.file).is_ok());
+        let synced = shared.read_only_reason().is_none()
+            && (unsynced || shared.sync(&superblock.file).is_ok());
         let Superblock { file, salt, .. } = &*superblock;
         let mut scan = scan_file(&shared.disk, file, *salt, RECORDS_START, readable);
         let durable_to = match footer {
@@ -285,10 +322,16 @@ impl<F: Send + Sync> ScannedFiles<F> {
         let suspect_from = durable_to.max(RECORDS_START);
         if synced
             && !unsynced
-            && shared.disk.drop_cache(file, suspect_from, readable.saturating_sub(suspect_from)).is_ok()
+            && shared
+                .disk
+                .drop_cache(file, suspect_from, readable.saturating_sub(suspect_from))
+                .is_ok()
         {
             // the kernel does not report a failed sync again after a crash, but its data is only in the page cache
-            scan.replace_from(suspect_from, scan_file(&shared.disk, file, *salt, suspect_from, readable));
+            scan.replace_from(
+                suspect_from,
+                scan_file(&shared.disk, file, *salt, suspect_from, readable),
+            );
         }
         let torn = scan.torn_above(durable_to);
         if torn > 0 && footer == Footer::Missing {
@@ -298,7 +341,10 @@ impl<F: Send + Sync> ScannedFiles<F> {
             let all = scan.entries.len();
             scan.keep_below(durable_to);
             if scan.entries.len() < all {
-                self.findings.push(RecoveryFinding::Withheld { superblock: number, records: all - scan.entries.len() });
+                self.findings.push(RecoveryFinding::Withheld {
+                    superblock: number,
+                    records: all - scan.entries.len(),
+                });
             }
         }
         self.add(&scan.entries, number, &mut stats);
@@ -306,13 +352,23 @@ impl<F: Send + Sync> ScannedFiles<F> {
         let corrupt = scan.corrupt_below(durable_to).collect();
         let obstacle = match () {
             () if !synced => Some("an fsync failed"),
-            () if scan.incomplete || footer == Footer::Unreadable => Some("the disk failed to read some of it"),
+            () if scan.incomplete || footer == Footer::Unreadable => {
+                Some("the disk failed to read some of it")
+            }
             () => None,
         };
         let records_end = || scan.entries.iter().map(FooterEntry::end).max().unwrap_or(0);
-        let end = if injected!(TailWrittenOver) { records_end() } else { round_up_to_block(file_bytes) };
+        let end =
+            if injected!(TailWrittenOver) { records_end() } else { round_up_to_block(file_bytes) };
         let end = end.max(RECORDS_START);
-        self.unsealed.push(UnsealedFile { superblock, entries: scan.entries, corrupt, durable_to, end, obstacle });
+        self.unsealed.push(UnsealedFile {
+            superblock,
+            entries: scan.entries,
+            corrupt,
+            durable_to,
+            end,
+            obstacle,
+        });
     }
 
     fn add(&mut self, entries: &[FooterEntry], number: u32, stats: &mut SuperblockStats) {
@@ -338,7 +394,9 @@ fn seal_recovered<D: Disk>(
     let number = superblock.number;
     let (mut quarantined_bytes, mut sequence_min) = (0, u64::MAX);
     for BadRange { range, record } in corrupt {
-        if let Some(record) = record.filter(|record| is_superseded(newest, &IndexEntry::new(number, record))) {
+        if let Some(record) =
+            record.filter(|record| is_superseded(newest, &IndexEntry::new(number, record)))
+        {
             // it counts, so that the tombstone that hides it is kept
             sequence_min = sequence_min.min(record.sequence);
             // a footer cannot list a record that the end of the file cuts off, and that one cannot come back
@@ -353,10 +411,19 @@ fn seal_recovered<D: Disk>(
         if let Some(key) = chunk {
             shared.mark_damaged(key);
         }
-        findings.push(RecoveryFinding::Quarantined { superblock: number, offset: range.start, bytes, chunk });
+        findings.push(RecoveryFinding::Quarantined {
+            superblock: number,
+            offset: range.start,
+            bytes,
+            chunk,
+        });
     }
-    let mut tail =
-        ActiveSuperblock::recovered(superblock, entries, end, RecoveredDamage { quarantined_bytes, durable_to });
+    let mut tail = ActiveSuperblock::recovered(
+        superblock,
+        entries,
+        end,
+        RecoveredDamage { quarantined_bytes, durable_to },
+    );
     let sealed = match obstacle.or_else(|| shared.read_only_reason().map(|_| "an fsync failed")) {
         Some(why) => Err((why.to_owned(), false)),
         None => tail.seal(shared).map_err(|error| (error.to_string(), is_full(&error))),

@@ -11,8 +11,9 @@ use std::{io, ops::Range};
 use super::{
     disk::Disk,
     format::{
-        BLOCK_BYTES, ENTRY_BYTES, FILE_HEADER_BYTES, FileHeader, FileHeaderCheck, FooterEntry, RECORD_HEADER_BYTES,
-        RECORDS_START, RecordHeader, Salt, TRAILER_BYTES, Trailer, decode_entries, record_bytes, round_up_to_block,
+        BLOCK_BYTES, ENTRY_BYTES, FILE_HEADER_BYTES, FileHeader, FileHeaderCheck, FooterEntry,
+        RECORD_HEADER_BYTES, RECORDS_START, RecordHeader, Salt, TRAILER_BYTES, Trailer,
+        decode_entries, record_bytes, round_up_to_block,
     },
 };
 use crate::mutants::injected;
@@ -73,7 +74,8 @@ pub(crate) fn footer<D: Disk>(disk: &D, file: &D::File, salt: Salt, file_bytes: 
         Some(entries) => Footer::Sound { entries, quarantined_bytes: trailer.quarantined_bytes },
         None => {
             let Trailer { records_end, durable_to, .. } = trailer;
-            let durable_to = if durable_to == 0 { records_end } else { durable_to.min(records_end) };
+            let durable_to =
+                if durable_to == 0 { records_end } else { durable_to.min(records_end) };
             Footer::Damaged { records_end, durable_to }
         }
     }
@@ -121,8 +123,8 @@ pub(crate) fn walk_records<D: Disk>(
 ) -> bool {
     let mut complete = true;
     let mut answered = |read: io::Result<()>| {
-        complete &=
-            read.as_ref().is_ok() || read.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::UnexpectedEof);
+        complete &= read.as_ref().is_ok()
+            || read.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::UnexpectedEof);
         read.is_ok()
     };
     let mut payload = Vec::new();
@@ -130,7 +132,8 @@ pub(crate) fn walk_records<D: Disk>(
     while offset < file_bytes {
         let mut bytes = [0; RECORD_HEADER_BYTES];
         let read = answered(disk.read_at(file, &mut bytes, offset));
-        let Some(header) = read.then(|| RecordHeader::decode(&bytes, salt, offset)).flatten() else {
+        let Some(header) = read.then(|| RecordHeader::decode(&bytes, salt, offset)).flatten()
+        else {
             visit(offset, ScannedBlock::NoRecord);
             if injected!(ScanStopsAtBad) {
                 break;
@@ -152,9 +155,16 @@ pub(crate) fn walk_records<D: Disk>(
 }
 
 /// Scans the file from `from` on.
-pub(crate) fn scan<D: Disk>(disk: &D, file: &D::File, salt: Salt, from: u64, file_bytes: u64) -> Scan {
+pub(crate) fn scan<D: Disk>(
+    disk: &D,
+    file: &D::File,
+    salt: Salt,
+    from: u64,
+    file_bytes: u64,
+) -> Scan {
     let mut scan = Scan::default();
-    scan.incomplete = !walk_records(disk, file, salt, from, file_bytes, |offset, seen| scan.add(offset, &seen));
+    scan.incomplete =
+        !walk_records(disk, file, salt, from, file_bytes, |offset, seen| scan.add(offset, &seen));
     scan.durable_to = scan.durable_to.min(round_up_to_block(file_bytes));
     scan
 }
@@ -178,7 +188,9 @@ impl Scan {
     /// Adds a bad range. The blocks of a bad record count once.
     fn add_bad(&mut self, range: Range<u64>, record: Option<FooterEntry>) {
         match self.bad.last_mut() {
-            Some(last) if record.is_none() && range.start <= last.range.end && last.record.is_none() => {
+            Some(last)
+                if record.is_none() && range.start <= last.range.end && last.record.is_none() =>
+            {
                 last.range.end = last.range.end.max(range.end);
             }
             Some(last) if record.is_none() && range.end <= last.range.end => {}
@@ -202,8 +214,10 @@ impl Scan {
 
     /// Bad ranges below `limit`, which were durable once. Tombstones have no payload, so they are never in them.
     pub(crate) fn corrupt_below(&self, limit: u64) -> impl Iterator<Item = BadRange> {
-        let cut =
-            move |bad: &BadRange| BadRange { range: bad.range.start..bad.range.end.min(limit), record: bad.record };
+        let cut = move |bad: &BadRange| BadRange {
+            range: bad.range.start..bad.range.end.min(limit),
+            record: bad.record,
+        };
         self.bad.iter().filter(move |bad| bad.range.start < limit).map(cut)
     }
 

@@ -59,7 +59,10 @@ fn chunk_with_wrong_hash_or_length_is_rejected() {
     let verify = |bytes: Vec<u8>| VerifiedChunk::verify(bytes.into(), hash).map(drop);
     assert_eq!(verify(vec![]), Err(InvalidChunk::Empty));
     assert_eq!(verify(vec![0; (2 << 20) + 1]), Err(InvalidChunk::TooLong));
-    assert_eq!(verify(vec![2; 10_000]), Err(InvalidChunk::Mismatch { actual: put(2).chunk.hash() }));
+    assert_eq!(
+        verify(vec![2; 10_000]),
+        Err(InvalidChunk::Mismatch { actual: put(2).chunk.hash() })
+    );
 }
 
 #[test]
@@ -97,7 +100,8 @@ fn damage_in_the_middle_costs_one_chunk_and_is_reported_until_repaired() {
     disk.flip_bit(&file_name(1), record(1) + 5_000, 3);
     let (engine, recovery) = open(&disk);
     let chunk = Some(put(2).key());
-    let found = RecoveryFinding::Quarantined { superblock: 1, offset: 20_480, bytes: 12_288, chunk };
+    let found =
+        RecoveryFinding::Quarantined { superblock: 1, offset: 20_480, bytes: 12_288, chunk };
     assert_eq!(recovery.findings, [found]);
     assert!(holds(&engine, 1) && !holds(&engine, 2) && holds(&engine, 3));
     drop(engine);
@@ -111,7 +115,8 @@ fn a_lost_record_header_costs_that_chunk_only() {
     let disk = stored(&[1, 2, 3]);
     disk.flip_bit(&file_name(1), record(1) + 20, 3);
     let (engine, recovery) = open(&disk);
-    let found = RecoveryFinding::Quarantined { superblock: 1, offset: 20_480, bytes: 12_288, chunk: None };
+    let found =
+        RecoveryFinding::Quarantined { superblock: 1, offset: 20_480, bytes: 12_288, chunk: None };
     assert_eq!(recovery.findings, [found]);
     assert!(holds(&engine, 1) && holds(&engine, 3));
 }
@@ -162,7 +167,10 @@ fn read_errors_during_recovery_hide_chunks_until_the_next_open() {
         disk.with_faults(|faults| faults.read_fails_after = Some(nth_read));
         let (engine, recovery) = open(&disk);
         assert!(
-            recovery.findings.iter().any(|finding| matches!(finding, RecoveryFinding::NotSealed { .. })),
+            recovery
+                .findings
+                .iter()
+                .any(|finding| matches!(finding, RecoveryFinding::NotSealed { .. })),
             "{recovery:?}"
         );
         drop(engine);
@@ -188,7 +196,10 @@ fn a_failed_fsync_withdraws_the_group_and_ends_all_writing() {
     let config = EngineConfig { failed_fsync: true, ..EngineConfig::new(DIR, [5; 32]) };
     let before = disk.files();
     let (mut engine, recovery) = Engine::open(disk.clone(), config).expect("opens for reading");
-    assert!(recovery.findings.contains(&RecoveryFinding::Withheld { superblock: 1, records: 1 }), "{recovery:?}");
+    assert!(
+        recovery.findings.contains(&RecoveryFinding::Withheld { superblock: 1, records: 1 }),
+        "{recovery:?}"
+    );
     assert!(holds(&engine, 1) && !holds(&engine, 2), "the second is in the cache only");
     assert!(matches!(write(&mut engine, &[put(3)])[..], [Err(WriteError::ReadOnly(_))]));
     assert_eq!(disk.files(), before);
@@ -202,7 +213,10 @@ fn failed_write_is_reported_and_the_next_succeeds() {
     write(&mut engine, &[put(1)]);
     for enospc_after in [0, 5_000, 9_000, 9_000] {
         disk.with_faults(|faults| faults.enospc_after = Some(enospc_after));
-        assert!(matches!(write(&mut engine, &[put(2)])[..], [Err(WriteError::Full)]), "{enospc_after}");
+        assert!(
+            matches!(write(&mut engine, &[put(2)])[..], [Err(WriteError::Full)]),
+            "{enospc_after}"
+        );
         assert!(!holds(&engine, 2));
     }
     assert!(matches!(write(&mut engine, &[put(2)])[..], [Ok(WriteOutcome::Created)]));
@@ -220,7 +234,10 @@ fn full_disk_keeps_the_written_part_of_a_group() {
     // the next superblock with its reserve, and more than one chunk but less than two
     disk.with_faults(|faults| faults.enospc_for_good_after = Some(8192 + 20_000));
     let results = write(&mut engine, &[put(1), put(2), put(3)]);
-    assert!(matches!(results[..], [Ok(WriteOutcome::Created), Err(WriteError::Full), Err(WriteError::Full)]));
+    assert!(matches!(
+        results[..],
+        [Ok(WriteOutcome::Created), Err(WriteError::Full), Err(WriteError::Full)]
+    ));
     assert!(holds(&engine, 1) && !holds(&engine, 2));
 }
 
@@ -236,7 +253,8 @@ fn full_directory_rejects_new_chunks_and_serves_old_ones() {
 #[test]
 fn full_superblock_is_sealed_and_rolls_over() {
     let disk = SimDisk::new();
-    let config = || EngineConfig { superblock_bytes_max: 64 << 10, ..EngineConfig::new(DIR, [5; 32]) };
+    let config =
+        || EngineConfig { superblock_bytes_max: 64 << 10, ..EngineConfig::new(DIR, [5; 32]) };
     let (mut engine, _) = Engine::open(disk.clone(), config()).expect("opens");
     let names: Vec<u8> = (0..20).collect();
     let results = write(&mut engine, &names.iter().map(|&name| put(name)).collect::<Vec<_>>());
@@ -300,8 +318,10 @@ fn tombstone_hides_only_older_records() {
         (again.key(), 14, Some(&payload(&again)[..])),
         (put(3).key(), 15, Some(&payload(&put(3))[..])),
     ];
-    let mut earlier =
-        forge(2, &[(deleted.key(), 10, Some(&payload(&deleted))), (again.key(), 11, Some(&payload(&again)))]);
+    let mut earlier = forge(
+        2,
+        &[(deleted.key(), 10, Some(&payload(&deleted))), (again.key(), 11, Some(&payload(&again)))],
+    );
     // its payload is freed except for the first block
     earlier[12_288..20_480].fill(0);
     disk.insert_file(&file_name(1), &forge(1, &later));
@@ -309,7 +329,10 @@ fn tombstone_hides_only_older_records() {
     for _ in 0..2 {
         let (engine, recovery) = open(&disk);
         assert!(!holds(&engine, 1) && holds(&engine, 2) && holds(&engine, 3));
-        assert!(!recovery.findings.iter().any(RecoveryFinding::is_loss), "deleted is not damaged: {recovery:?}");
+        assert!(
+            !recovery.findings.iter().any(RecoveryFinding::is_loss),
+            "deleted is not damaged: {recovery:?}"
+        );
     }
 }
 
@@ -333,8 +356,14 @@ fn superblock_inside_a_chunk_is_not_scanned_as_records() {
 #[test]
 fn format_version_1_still_opens() {
     let disk = SimDisk::new();
-    disk.insert_file("00000001.vsb", include_bytes!("../../tests/golden/superblock-v1/00000001.vsb"));
-    disk.insert_file("00000002.vsb", include_bytes!("../../tests/golden/superblock-v1/00000002.vsb"));
+    disk.insert_file(
+        "00000001.vsb",
+        include_bytes!("../../tests/golden/superblock-v1/00000001.vsb"),
+    );
+    disk.insert_file(
+        "00000002.vsb",
+        include_bytes!("../../tests/golden/superblock-v1/00000002.vsb"),
+    );
     let (engine, recovery) = open(&disk);
     assert_eq!(recovery.findings, [RecoveryFinding::TornTail { superblock: 2, bytes: 12_288 }]);
     let held: Vec<u8> = (1..=4).filter(|&name| holds(&engine, name)).collect();
@@ -347,13 +376,17 @@ fn keys(names: &[u8]) -> KeyRing {
 }
 
 fn open_with(disk: &SimDisk, keys: KeyRing) -> Result<Engine<SimDisk>, OpenError> {
-    Engine::open(disk.clone(), EngineConfig { keys, ..EngineConfig::new(DIR, [5; 32]) }).map(|(engine, _)| engine)
+    Engine::open(disk.clone(), EngineConfig { keys, ..EngineConfig::new(DIR, [5; 32]) })
+        .map(|(engine, _)| engine)
 }
 
 #[test]
 fn format_version_2_still_opens() {
     let disk = SimDisk::new();
-    disk.insert_file("00000001.vsb", include_bytes!("../../tests/golden/superblock-v2/00000001.vsb"));
+    disk.insert_file(
+        "00000001.vsb",
+        include_bytes!("../../tests/golden/superblock-v2/00000001.vsb"),
+    );
     assert!(matches!(open_with(&disk, keys(&[2])), Err(OpenError::Key { .. })));
     let engine = open_with(&disk, keys(&[1])).expect("opens");
     assert!(holds(&engine, 1) && !holds(&engine, 2));
@@ -362,8 +395,13 @@ fn format_version_2_still_opens() {
 #[test]
 fn compaction_rewrites_everything_with_the_current_key() {
     let disk = stored(&[1, 2]);
-    let has_plain_bytes = || disk.files().values().any(|file| file.windows(64).any(|bytes| bytes == [1; 64]));
-    let steps = [(keys(&[1]), keys(&[1])), (keys(&[1, 2]), keys(&[2])), (keys(&[2]).for_reading_only(), keys(&[]))];
+    let has_plain_bytes =
+        || disk.files().values().any(|file| file.windows(64).any(|bytes| bytes == [1; 64]));
+    let steps = [
+        (keys(&[1]), keys(&[1])),
+        (keys(&[1, 2]), keys(&[2])),
+        (keys(&[2]).for_reading_only(), keys(&[])),
+    ];
     for (during, after) in steps {
         let mut engine = open_with(&disk, during.clone()).expect("opens");
         assert!(engine.reader().stats().superblocks_to_reencrypt > 0);
@@ -384,16 +422,22 @@ fn an_encrypted_payload_is_refused_when_it_is_changed_together_with_its_crcs() {
     let mut engine = open_with(&disk, keys(&[1])).expect("opens");
     write(&mut engine, &[put(1), put(2)]);
     engine.close();
-    let (mut file, salt) = (disk.files()[&file_name(1)].clone(), EngineConfig::new(DIR, [5; 32]).salt(1));
+    let (mut file, salt) =
+        (disk.files()[&file_name(1)].clone(), EngineConfig::new(DIR, [5; 32]).salt(1));
     let (header, payload) = file[record(0)..].split_first_chunk_mut().expect("a record");
     payload[5] ^= 1;
     let known = RecordHeader::decode(header, salt, RECORDS_START).expect("valid");
-    *header = RecordHeader { payload_crc: crc32c::crc32c(&payload[..10_000]), ..known }.encode(salt, RECORDS_START);
+    *header = RecordHeader { payload_crc: crc32c::crc32c(&payload[..10_000]), ..known }
+        .encode(salt, RECORDS_START);
     disk.insert_file(&file_name(1), &file);
-    let deep = CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true, keys: keys(&[1]) };
+    let deep =
+        CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true, keys: keys(&[1]) };
     assert_eq!(check(&disk, deep, &mut |_| {}).expect("readable").flaws.len(), 1);
     let engine = open_with(&disk, keys(&[1])).expect("opens");
-    assert!(matches!(engine.reader().get(&put(1).key()), Err(ChunkReadError::Corrupt { .. })) && holds(&engine, 2));
+    assert!(
+        matches!(engine.reader().get(&put(1).key()), Err(ChunkReadError::Corrupt { .. }))
+            && holds(&engine, 2)
+    );
 }
 
 fn delete(engine: &mut Engine<SimDisk>, name: u8) -> Result<WriteOutcome, WriteError> {
@@ -405,7 +449,9 @@ fn compact(engine: &mut Engine<SimDisk>) {
     while let Ok(Some(mut compaction)) = Compaction::plan(&engine.reader(), 50, &BTreeSet::new()) {
         while compaction.bytes_left() > 0 {
             let batch = compaction.next(&engine.reader(), 16 << 10);
-            if engine.write_batch(&batch.moves).iter().any(Result::is_err) || !batch.unreadable.is_empty() {
+            if engine.write_batch(&batch.moves).iter().any(Result::is_err)
+                || !batch.unreadable.is_empty()
+            {
                 return;
             }
         }
@@ -416,8 +462,11 @@ fn compact(engine: &mut Engine<SimDisk>) {
 }
 
 fn open_small(disk: &SimDisk) -> Engine<SimDisk> {
-    let config =
-        EngineConfig { superblock_bytes_max: 64 << 10, reserve_bytes: 32 << 10, ..EngineConfig::new(DIR, [5; 32]) };
+    let config = EngineConfig {
+        superblock_bytes_max: 64 << 10,
+        reserve_bytes: 32 << 10,
+        ..EngineConfig::new(DIR, [5; 32])
+    };
     Engine::open(disk.clone(), config).expect("opens").0
 }
 
@@ -454,8 +503,9 @@ fn read_racing_a_delete_is_not_found_and_no_damage() {
 fn read_racing_a_compaction_follows_the_move() {
     let (disk, kept) = with_garbage();
     let mut engine = open_small(&disk);
-    let mut compaction =
-        Compaction::plan(&engine.reader(), 50, &BTreeSet::new()).expect("a plan").expect("there is garbage");
+    let mut compaction = Compaction::plan(&engine.reader(), 50, &BTreeSet::new())
+        .expect("a plan")
+        .expect("there is garbage");
     let mut moves = Vec::new();
     while moves.is_empty() {
         moves = compaction.next(&engine.reader(), 1 << 20).moves;
@@ -466,7 +516,9 @@ fn read_racing_a_compaction_follows_the_move() {
     disk.stall(DiskCall::Read);
     let reading = thread::spawn(move || reader.get(&key));
     disk.wait_for_stalled();
-    assert!(engine.write_batch(&moves).iter().all(|moved| matches!(moved, Ok(WriteOutcome::Moved))));
+    assert!(
+        engine.write_batch(&moves).iter().all(|moved| matches!(moved, Ok(WriteOutcome::Moved)))
+    );
     assert!(engine.retire(&compaction).is_ok());
     assert_ne!(engine.reader().locate(&key), before);
     disk.resume_calls();
@@ -482,7 +534,10 @@ fn readers_do_not_wait_for_a_disk_that_stalls_in_an_fsync() {
     let writing = thread::spawn(move || write(&mut engine, &[put(2)]));
     disk.wait_for_stalled();
     assert!(reader.get(&put(1).key()).is_ok());
-    assert!(matches!(reader.get(&put(2).key()), Err(ChunkReadError::NotFound)), "not before it is durable");
+    assert!(
+        matches!(reader.get(&put(2).key()), Err(ChunkReadError::NotFound)),
+        "not before it is durable"
+    );
     disk.resume_calls();
     assert!(matches!(writing.join().expect("no panic")[..], [Ok(WriteOutcome::Created)]));
     assert!(reader.get(&put(2).key()).is_ok());
@@ -501,7 +556,11 @@ fn compaction_drops_only_unneeded_tombstones() {
     let mut engine = open_small(&disk);
     compact(&mut engine);
     let stats = engine.reader().stats();
-    assert_eq!((stats.retired_superblocks, stats.tombstones), (1, 1), "moved, for the record it hides is still there");
+    assert_eq!(
+        (stats.retired_superblocks, stats.tombstones),
+        (1, 1),
+        "moved, for the record it hides is still there"
+    );
     drop(engine);
     let mut engine = open_small(&disk);
     assert!(!holds(&engine, 1));
@@ -512,7 +571,11 @@ fn compaction_drops_only_unneeded_tombstones() {
     let mut engine = open_small(&disk);
     compact(&mut engine);
     let stats = engine.reader().stats();
-    assert_eq!((stats.chunks, stats.tombstones, disk.files().len()), (0, 0, 1), "only the next superblock is left");
+    assert_eq!(
+        (stats.chunks, stats.tombstones, disk.files().len()),
+        (0, 0, 1),
+        "only the next superblock is left"
+    );
 }
 
 #[test]
@@ -535,7 +598,10 @@ fn compaction_survives_a_crash_at_every_disk_call() {
             compact(&mut engine);
             engine.close();
             let engine = open_small(&disk);
-            assert!((0..16).all(|name| holds(&engine, name) == kept.contains(&name)), "killed after {calls} calls");
+            assert!(
+                (0..16).all(|name| holds(&engine, name) == kept.contains(&name)),
+                "killed after {calls} calls"
+            );
             assert!(disk.used_bytes() < 200 << 10, "{} bytes stay", disk.used_bytes());
             if !killed {
                 break;
@@ -565,7 +631,9 @@ fn a_full_disk_can_be_emptied() {
     disk.set_total_bytes(600 << 10);
     let mut engine = open_small(&disk);
     let stored: Vec<u8> = (0..100)
-        .take_while(|&name| matches!(write(&mut engine, &[put(name)])[..], [Ok(WriteOutcome::Created)]))
+        .take_while(|&name| {
+            matches!(write(&mut engine, &[put(name)])[..], [Ok(WriteOutcome::Created)])
+        })
         .collect();
     assert!(stored.len() > 20);
     disk.fill_up_to(0);
@@ -593,7 +661,10 @@ fn read_only_file_system_is_served_and_writable_again_later() {
     ));
     disk.set_read_only(false);
     assert!(
-        matches!(delete(&mut engine, 1), Err(WriteError::ReadOnly(ReadOnlyReason::ReadOnlyFilesystem))),
+        matches!(
+            delete(&mut engine, 1),
+            Err(WriteError::ReadOnly(ReadOnlyReason::ReadOnlyFilesystem))
+        ),
         "until it is opened again"
     );
     assert!(holds(&engine, 1));
@@ -617,7 +688,10 @@ fn unreadable_range_costs_only_its_chunks() {
     let (mut engine, _) = open(&disk);
     disk.set_unreadable(&file_name(1), record(1)..record(1) + 4096);
     assert!(holds(&engine, 1) && holds(&engine, 3));
-    for read in [engine.reader().get(&put(2).key()).map(drop), engine.reader().check(&put(2).key()).map(drop)] {
+    for read in [
+        engine.reader().get(&put(2).key()).map(drop),
+        engine.reader().check(&put(2).key()).map(drop),
+    ] {
         assert!(matches!(read, Err(ChunkReadError::Io(_))), "the copy may be good");
     }
     assert!(matches!(write(&mut engine, &[put(2)])[..], [Ok(WriteOutcome::Created)]));
@@ -638,7 +712,10 @@ fn read_errors_mark_a_copy_damaged_unless_transient() {
         assert!(engine.reader().check(&put(1).key()).is_ok());
     }
     disk.with_faults(|faults| faults.read_errno = Some(117));
-    assert!(matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]), "a PUT rewrites it");
+    assert!(
+        matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]),
+        "a PUT rewrites it"
+    );
     disk.clear_faults();
     assert!(engine.reader().damaged(None, 10).is_empty() && holds(&engine, 1));
 }
@@ -649,7 +726,8 @@ fn reads_of_a_damaged_replica_do_not_deadlock_with_the_writer() {
     let disk = stored(&[1]);
     let reader = open(&disk).0.reader();
     disk.flip_bit(&file_name(1), record(0) + 5_000, 0);
-    let (writer, key, (report, reported)) = (Arc::downgrade(&reader.0), put(1).key(), mpsc::channel());
+    let (writer, key, (report, reported)) =
+        (Arc::downgrade(&reader.0), put(1).key(), mpsc::channel());
     thread::spawn(move || {
         while let Some(shared) = writer.upgrade() {
             drop(shared.state_mut());
@@ -680,7 +758,10 @@ fn chunk_with_a_failed_delete_is_rewritten_by_the_next_put() {
     disk.with_faults(|faults| faults.write_fails_after = Some(1));
     assert!(matches!(delete(&mut engine, 1), Err(WriteError::Io(_))));
     assert!(holds(&engine, 1));
-    assert!(matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]), "behind what may be a tombstone");
+    assert!(
+        matches!(write(&mut engine, &[put(1)])[..], [Ok(WriteOutcome::Created)]),
+        "behind what may be a tombstone"
+    );
 
     disk.with_faults(|faults| faults.sync_fails_after = Some(0));
     assert!(matches!(delete(&mut engine, 1), Err(WriteError::ReadOnly(_))));

@@ -22,22 +22,37 @@ impl Codec {
         let (name, is_in_browsers) = match track.codec.as_str() {
             "h264" => {
                 let [_, profile, constraints, level] = config(b"avcC")?.first_chunk()?;
-                (format!("avc1.{profile:02x}{constraints:02x}{level:02x}"), H264_BROWSER_PROFILES.contains(profile))
+                (
+                    format!("avc1.{profile:02x}{constraints:02x}{level:02x}"),
+                    H264_BROWSER_PROFILES.contains(profile),
+                )
             }
             "hevc" => (hevc_name(config(b"hvcC")?.first_chunk()?)?, false),
             "vp9" => {
                 let [.., profile, level, format] = config(b"vpcC")?.first_chunk::<7>()?;
-                (format!("vp09.{profile:02}.{:02}.{:02}", level.max(&10), format >> 4), matches!(profile, 0 | 2))
+                (
+                    format!("vp09.{profile:02}.{:02}.{:02}", level.max(&10), format >> 4),
+                    matches!(profile, 0 | 2),
+                )
             }
             "av1" => {
                 let [_, first, second] = config(b"av1C")?.first_chunk()?;
-                let (tier, bits) = (if second & 0x80 == 0 { 'M' } else { 'H' }, 8 + 2 * (second & 0x60).count_ones());
-                (format!("av01.{}.{:02}{tier}.{bits:02}", first >> 5, first & 0x1f), first >> 5 == 0)
+                let (tier, bits) = (
+                    if second & 0x80 == 0 { 'M' } else { 'H' },
+                    8 + 2 * (second & 0x60).count_ones(),
+                );
+                (
+                    format!("av01.{}.{:02}{tier}.{bits:02}", first >> 5, first & 0x1f),
+                    first >> 5 == 0,
+                )
             }
             "aac" => {
                 // the tag of the AudioSpecificConfig, with its length in the four bytes that ffmpeg gives it
-                let object_type =
-                    track.init.windows(6).find(|bytes| bytes.starts_with(&[5, 0x80, 0x80, 0x80]))?[5] >> 3;
+                let object_type = track
+                    .init
+                    .windows(6)
+                    .find(|bytes| bytes.starts_with(&[5, 0x80, 0x80, 0x80]))?[5]
+                    >> 3;
                 (format!("mp4a.40.{object_type}"), AAC_BROWSER_TYPES.contains(&object_type))
             }
             "opus" | "flac" => (track.codec.clone(), true),
@@ -55,5 +70,9 @@ fn hevc_name(config: &[u8; 13]) -> Option<String> {
     let (profile, tier) = (config[1] & 0x1f, if config[1] & 0x20 == 0 { 'L' } else { 'H' });
     let constraints: String = config[6..12].iter().map(|byte| format!(".{byte:X}")).collect();
     let compatible = u32_at(config, 2)?.reverse_bits();
-    Some(format!("hvc1.{profile}.{compatible:X}.{tier}{}{}", config[12], constraints.trim_end_matches(".0")))
+    Some(format!(
+        "hvc1.{profile}.{compatible:X}.{tier}{}{}",
+        config[12],
+        constraints.trim_end_matches(".0")
+    ))
 }

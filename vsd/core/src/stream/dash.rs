@@ -9,7 +9,8 @@ use super::{
 
 #[must_use]
 pub fn manifest(presentation: &Presentation, audience: Audience) -> String {
-    let (ms, target_s) = (presentation.duration_us().div_ceil(1_000), presentation.target_duration_s());
+    let (ms, target_s) =
+        (presentation.duration_us().div_ceil(1_000), presentation.target_duration_s());
     let mut text = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<MPD xmlns=\"urn:mpeg:dash:schema:mpd:2011\" type=\"static\" \
          profiles=\"urn:mpeg:dash:profile:isoff-live:2011\" minBufferTime=\"PT{target_s}S\" \
@@ -26,7 +27,13 @@ pub fn manifest(presentation: &Presentation, audience: Audience) -> String {
     let audio = presentation.audio(audience);
     for (at, stream) in audio.iter().enumerate() {
         let role = if at == 0 { "main" } else { "alternate" };
-        text += &language_set("audio", "mp4", role, &stream.track, audio.iter().map(|stream| &stream.track));
+        text += &language_set(
+            "audio",
+            "mp4",
+            role,
+            &stream.track,
+            audio.iter().map(|stream| &stream.track),
+        );
         text += &(representation(stream, target_s) + "</AdaptationSet>\n");
     }
     for track in &presentation.subtitles {
@@ -64,7 +71,14 @@ fn representation(Stream { track, pieces, codec, .. }: &Stream, target_s: u64) -
     };
     let runs = pieces.chunk_by(|a, b| a.duration_us == b.duration_us);
     let timeline: String = runs
-        .map(|run| format!("<S t=\"{}\" d=\"{}\" r=\"{}\"/>\n", run[0].start_us, run[0].duration_us, run.len() - 1))
+        .map(|run| {
+            format!(
+                "<S t=\"{}\" d=\"{}\" r=\"{}\"/>\n",
+                run[0].start_us,
+                run[0].duration_us,
+                run.len() - 1
+            )
+        })
         .collect();
     format!(
         "<Representation id=\"{}\" codecs=\"{}\" bandwidth=\"{}\" {format}>\n<SegmentTemplate timescale=\"1000000\" \

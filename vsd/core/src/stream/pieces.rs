@@ -39,10 +39,18 @@ pub(crate) fn cut(mut keys: &[Boundary], aligned: &[Piece]) -> Vec<Piece> {
     while let [first, rest @ ..] = keys {
         let length_us = |at: usize| rest[at].time_us - first.time_us;
         let ends = |at: usize| is_shared(&rest[at]) || at + 1 == rest.len();
-        let Some(last) = (0..rest.len()).find(|&at| ends(at) || length_us(at) > *PIECE_US.end()) else { break };
-        let off_us = |at: &usize| length_us(*at).abs_diff(length_us(*at).clamp(*PIECE_US.start(), *PIECE_US.end()));
-        let best =
-            if length_us(last) <= *PIECE_US.end() { last } else { (0..=last).min_by_key(off_us).unwrap_or(last) };
+        let Some(last) = (0..rest.len()).find(|&at| ends(at) || length_us(at) > *PIECE_US.end())
+        else {
+            break;
+        };
+        let off_us = |at: &usize| {
+            length_us(*at).abs_diff(length_us(*at).clamp(*PIECE_US.start(), *PIECE_US.end()))
+        };
+        let best = if length_us(last) <= *PIECE_US.end() {
+            last
+        } else {
+            (0..=last).min_by_key(off_us).unwrap_or(last)
+        };
         pieces.push(Piece {
             bytes: first.offset..rest[best].offset,
             start_us: first.time_us,
@@ -60,7 +68,9 @@ pub(crate) fn peak_bps(pieces: &[Piece], target_s: u64) -> u64 {
         for (count, last) in (1..).zip(&pieces[at..]) {
             match last.start_us + last.duration_us - first.start_us {
                 length_us if length_us > target_s * 1_500_000 => break,
-                length_us if length_us >= target_s * 500_000 => peak = peak.max(mean_bps(&pieces[at..at + count])),
+                length_us if length_us >= target_s * 500_000 => {
+                    peak = peak.max(mean_bps(&pieces[at..at + count]))
+                }
                 _ => {}
             }
         }

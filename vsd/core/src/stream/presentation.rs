@@ -60,16 +60,34 @@ impl Stream {
     pub(crate) fn new(track: Track, mut boundaries: Vec<Boundary>, aligned: &[Piece]) -> Self {
         boundaries.dedup_by(|next, kept| next.time_us <= kept.time_us);
         let time_us = track.duration_us.max(boundaries.last().map_or(0, |last| last.time_us + 1));
-        boundaries.push(Boundary { offset: track.bytes - track.init.len() as u64, time_us, start: FragmentStart::Key });
-        let keys =
-            |least| boundaries.iter().filter(|at| at.start >= least || at.offset == 0).copied().collect::<Vec<_>>();
+        boundaries.push(Boundary {
+            offset: track.bytes - track.init.len() as u64,
+            time_us,
+            start: FragmentStart::Key,
+        });
+        let keys = |least| {
+            boundaries
+                .iter()
+                .filter(|at| at.start >= least || at.offset == 0)
+                .copied()
+                .collect::<Vec<_>>()
+        };
         // the time of the last fragment before the next key counts, because a frame that stands still needs no key
-        let has_gap = |run: &[Boundary]| run[run.len() - 1].time_us - run[0].time_us >= KEY_GAP_US_MAX;
+        let has_gap =
+            |run: &[Boundary]| run[run.len() - 1].time_us - run[0].time_us >= KEY_GAP_US_MAX;
         let mut runs = boundaries.chunk_by(|_, next| next.start != FragmentStart::Key);
         let is_independent = boundaries[0].start == FragmentStart::Key && !runs.any(has_gap);
-        let pieces =
-            cut(&keys(if is_independent { FragmentStart::Key } else { FragmentStart::RecoveryPoint }), aligned);
-        Self { codec: Codec::of(&track).unwrap_or_default(), track, pieces, boundaries, is_independent }
+        let pieces = cut(
+            &keys(if is_independent { FragmentStart::Key } else { FragmentStart::RecoveryPoint }),
+            aligned,
+        );
+        Self {
+            codec: Codec::of(&track).unwrap_or_default(),
+            track,
+            pieces,
+            boundaries,
+            is_independent,
+        }
     }
 
     #[must_use]
@@ -84,7 +102,11 @@ impl Stream {
     /// The bytes that a decoder needs for the picture at a time, and the time of their first picture.
     #[must_use]
     pub fn bytes_for(&self, time_us: u64) -> (Range<u64>, u64) {
-        let end = self.boundaries.partition_point(|at| at.time_us <= time_us).max(1).min(self.boundaries.len() - 1);
+        let end = self
+            .boundaries
+            .partition_point(|at| at.time_us <= time_us)
+            .max(1)
+            .min(self.boundaries.len() - 1);
         let key = self.boundaries[..end]
             .iter()
             .rfind(|at| at.start != FragmentStart::Dependent)
@@ -99,12 +121,18 @@ impl Presentation {
     /// # Errors
     /// When the tables cannot be read.
     pub fn load(view: &View<'_>, asset: &AssetRecord) -> Result<Option<Self>, TableError> {
-        let subtitles = asset.tracks.iter().filter(|track| track.kind == TrackKind::Subtitle).cloned().collect();
+        let subtitles = asset
+            .tracks
+            .iter()
+            .filter(|track| track.kind == TrackKind::Subtitle)
+            .cloned()
+            .collect();
         let mut presentation = Self { streams: Vec::new(), subtitles };
         for track in asset.tracks.iter().filter(|track| track.kind.is_audio_or_video()) {
             let Some(boundaries) = load_boundaries(view, asset, track)? else { return Ok(None) };
             let aligned = presentation.picture().filter(|_| track.kind == TrackKind::Video);
-            let stream = Stream::new(track.clone(), boundaries, aligned.map_or(&[], |first| &first.pieces));
+            let stream =
+                Stream::new(track.clone(), boundaries, aligned.map_or(&[], |first| &first.pieces));
             presentation.streams.push(stream);
         }
         Ok(Some(presentation))
@@ -128,12 +156,14 @@ impl Presentation {
     /// The qualities of the picture, the best first.
     #[must_use]
     pub fn video(&self, audience: Audience) -> Vec<&Stream> {
-        let renditions = self.of_kind(TrackKind::Video).filter(|stream| stream.rendition().is_some());
+        let renditions =
+            self.of_kind(TrackKind::Video).filter(|stream| stream.rendition().is_some());
         let mut offered: Vec<_> = renditions.filter(|_| audience == Audience::Browsers).collect();
         offered.sort_by_key(|stream| stream.rendition());
         // renditions are upright, and a browser keeps the rotation that it has started with
-        let fits =
-            |source: &&Stream| offered.is_empty() || (source.plays_in_browsers() && !is_turned(&source.track.init));
+        let fits = |source: &&Stream| {
+            offered.is_empty() || (source.plays_in_browsers() && !is_turned(&source.track.init))
+        };
         offered.extend(self.picture().filter(fits));
         offered.reverse();
         offered
@@ -146,11 +176,13 @@ impl Presentation {
             Some(Rendition::Aac { source }) => self.stream(&source).is_some(),
             _ => false,
         };
-        let mut offered: Vec<_> = self.of_kind(TrackKind::Audio).filter(|stream| !is_made_of_another(stream)).collect();
+        let mut offered: Vec<_> =
+            self.of_kind(TrackKind::Audio).filter(|stream| !is_made_of_another(stream)).collect();
         if audience == Audience::Browsers {
             for stream in &mut offered {
-                *stream =
-                    self.stream(&Rendition::Aac { source: stream.track.name.clone() }.to_string()).unwrap_or(stream);
+                *stream = self
+                    .stream(&Rendition::Aac { source: stream.track.name.clone() }.to_string())
+                    .unwrap_or(stream);
             }
             if offered.iter().any(|stream| stream.plays_in_browsers()) {
                 offered.retain(|stream| stream.plays_in_browsers());
@@ -161,7 +193,10 @@ impl Presentation {
 
     #[must_use]
     pub fn plays_in_browsers(&self) -> bool {
-        self.video(Audience::Browsers).into_iter().chain(self.audio(Audience::Browsers)).all(Stream::plays_in_browsers)
+        self.video(Audience::Browsers)
+            .into_iter()
+            .chain(self.audio(Audience::Browsers))
+            .all(Stream::plays_in_browsers)
     }
 
     #[must_use]
@@ -171,15 +206,22 @@ impl Presentation {
 
     /// No piece of any track is longer, when rounded to seconds.
     pub(crate) fn target_duration_s(&self) -> u64 {
-        let lengths = self.streams.iter().flat_map(|stream| &stream.pieces).map(|piece| piece.duration_us);
+        let lengths =
+            self.streams.iter().flat_map(|stream| &stream.pieces).map(|piece| piece.duration_us);
         (lengths.fold(webvtt::PIECE_US, u64::max) + 500_000) / 1_000_000
     }
 }
 
-fn load_boundaries(view: &View<'_>, asset: &AssetRecord, track: &Track) -> Result<Option<Vec<Boundary>>, TableError> {
+fn load_boundaries(
+    view: &View<'_>,
+    asset: &AssetRecord,
+    track: &Track,
+) -> Result<Option<Vec<Boundary>>, TableError> {
     let (mut segments, mut index) = (Vec::new(), Vec::new());
     for no in 0..track.parts.len() {
-        let Some(part) = view.verified_part(asset.id, asset.version, track, no)? else { return Ok(None) };
+        let Some(part) = view.verified_part(asset.id, asset.version, track, no)? else {
+            return Ok(None);
+        };
         segments.extend(part.segments);
     }
     for no in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
@@ -201,7 +243,10 @@ fn load_boundaries(view: &View<'_>, asset: &AssetRecord, track: &Track) -> Resul
 /// The version in the URLs of a track. It follows the content, so a new scheme or rendition does not stop who is watching.
 #[must_use]
 pub fn track_version(track: &Track) -> String {
-    format!("{:016x}", Hash::of(&[&track.sha256.0[..], &[PACKAGING_REVISION]].concat()).leading_u64())
+    format!(
+        "{:016x}",
+        Hash::of(&[&track.sha256.0[..], &[PACKAGING_REVISION]].concat()).leading_u64()
+    )
 }
 
 /// The folder of a track's URLs, below that of its video.
@@ -211,11 +256,17 @@ pub fn track_path(track: &Track) -> String {
 }
 
 /// The language as a tag of RFC 5646, and a name for menus that no other of these tracks has. Neither needs escaping.
-pub(crate) fn language_and_name<'a>(track: &Track, group: impl Iterator<Item = &'a Track>) -> (String, String) {
+pub(crate) fn language_and_name<'a>(
+    track: &Track,
+    group: impl Iterator<Item = &'a Track>,
+) -> (String, String) {
     let describe = |track: &Track| {
         let code = track.language.as_deref().and_then(language_code)?;
-        let known = Language::from_639_3(terminology_code(&code)).or_else(|| Language::from_639_1(&code));
-        let known = known.and_then(|language| Some((language.to_639_1()?.to_owned(), language.to_name().to_owned())));
+        let known =
+            Language::from_639_3(terminology_code(&code)).or_else(|| Language::from_639_1(&code));
+        let known = known.and_then(|language| {
+            Some((language.to_639_1()?.to_owned(), language.to_name().to_owned()))
+        });
         Some(known.unwrap_or((code.clone(), code)))
     };
     let own = describe(track);

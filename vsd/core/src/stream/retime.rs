@@ -62,7 +62,8 @@ impl Retimer {
     }
 
     fn bytes_missing(&self) -> usize {
-        let wanted = if self.held.get(4..8) == Some(b"moof") { self.box_bytes() } else { BOX_HEADER_BYTES };
+        let wanted =
+            if self.held.get(4..8) == Some(b"moof") { self.box_bytes() } else { BOX_HEADER_BYTES };
         wanted.saturating_sub(self.held.len())
     }
 }
@@ -73,11 +74,14 @@ fn remove_empty_edit(init: &mut [u8]) -> Option<u64> {
     let shift = Header::of_init(init)?.shift;
     let edts = find_mut(init, &[b"moov", b"trak", b"edts"])?;
     u32_at(find(edts, b"elst")?, 4).filter(|edits| *edits > 1)?;
-    let (skipped, free) =
-        (u32::try_from(shift.min(0).unsigned_abs()).ok()?, u32::try_from(edts.len()).ok()?.checked_sub(ELST_BYTES)?);
+    let (skipped, free) = (
+        u32::try_from(shift.min(0).unsigned_abs()).ok()?,
+        u32::try_from(edts.len()).ok()?.checked_sub(ELST_BYTES)?,
+    );
     let [elst_kind, free_kind] = [*b"elst", *b"free"].map(u32::from_be_bytes);
     // version 0, one edit: without an end, from `skipped` on, at normal speed
-    let words = [ELST_BYTES, elst_kind, 0, 1, 0, skipped, 1 << 16, free, free_kind].map(u32::to_be_bytes);
+    let words =
+        [ELST_BYTES, elst_kind, 0, 1, 0, skipped, 1 << 16, free, free_kind].map(u32::to_be_bytes);
     edts.get_mut(..size_of_val(&words))?.copy_from_slice(words.as_flattened());
     Some(shift.max(0).unsigned_abs())
 }

@@ -35,8 +35,11 @@ type Fragment = (u64, u64, FragmentStart);
 fn fragments() -> impl Strategy<Value = Vec<Fragment>> {
     let with_keys = |share| {
         let other = select(vec![Dependent, Dependent, RecoveryPoint]);
-        let fragment = (1u64..=50, 1u64..900_000, prop::bool::weighted(share), other)
-            .prop_map(|(frames, bytes, is_key, other)| (frames * 40_000, bytes, if is_key { Key } else { other }));
+        let fragment = (1u64..=50, 1u64..900_000, prop::bool::weighted(share), other).prop_map(
+            |(frames, bytes, is_key, other)| {
+                (frames * 40_000, bytes, if is_key { Key } else { other })
+            },
+        );
         vec(fragment, 0..90).prop_map(|rest| [vec![(SECOND, 99, Key)], rest].concat())
     };
     select(vec![0.0, 0.1, 0.4, 1.0]).prop_flat_map(with_keys)
@@ -57,8 +60,18 @@ fn init(delay_ms: u32, skipped: u32) -> Vec<u8> {
     let edts = mp4_box(b"edts", &[&words(b"elst", &[head, vec![0, skipped, 1 << 16]].concat())]);
     let entry = mp4_box(b"avc1", &[&[0; 78], &mp4_box(b"avcC", &[&[1, 100, 0, 31, 0xff]])]);
     let minf = mp4_box(b"minf", &[&mp4_box(b"stbl", &[&mp4_box(b"stsd", &[&[0; 8], &entry])])]);
-    let trak = mp4_box(b"trak", &[&edts, &mp4_box(b"mdia", &[&words(b"mdhd", &[0, 0, 0, 90_000, 0]), &minf])]);
-    mp4_box(b"moov", &[&words(b"mvhd", &[0, 0, 0, 1_000, 0]), &trak, &mp4_box(b"mvex", &[&words(b"trex", &[0; 6])])])
+    let trak = mp4_box(
+        b"trak",
+        &[&edts, &mp4_box(b"mdia", &[&words(b"mdhd", &[0, 0, 0, 90_000, 0]), &minf])],
+    );
+    mp4_box(
+        b"moov",
+        &[
+            &words(b"mvhd", &[0, 0, 0, 1_000, 0]),
+            &trak,
+            &mp4_box(b"mvex", &[&words(b"trex", &[0; 6])]),
+        ],
+    )
 }
 
 fn video(name: &str) -> Track {
@@ -77,7 +90,11 @@ fn stream(track: Track, fragments: &[Fragment], aligned: &[Piece]) -> Stream {
         boundaries.push(Boundary { offset, time_us, start });
         (offset, time_us) = (offset + bytes, time_us + us);
     }
-    Stream::new(Track { bytes: offset + track.init.len() as u64, duration_us: time_us, ..track }, boundaries, aligned)
+    Stream::new(
+        Track { bytes: offset + track.init.len() as u64, duration_us: time_us, ..track },
+        boundaries,
+        aligned,
+    )
 }
 
 fn short(track: Track) -> Stream {
@@ -98,10 +115,15 @@ fn measured_peak_bps(pieces: &[Piece], target_s: u64) -> u64 {
     let rate = |run: &[Piece]| {
         let us: u64 = run.iter().map(|piece| piece.duration_us).sum();
         let bytes: u64 = run.iter().map(|piece| piece.bytes.end - piece.bytes.start).sum();
-        let counts = run.len() == pieces.len() || (target_s * SECOND..=3 * target_s * SECOND).contains(&(2 * us));
+        let counts = run.len() == pieces.len()
+            || (target_s * SECOND..=3 * target_s * SECOND).contains(&(2 * us));
         counts.then(|| (bytes * 8 * SECOND).div_ceil(us))
     };
-    (1..=pieces.len()).flat_map(|count| pieces.windows(count)).filter_map(rate).max().expect("it has pieces")
+    (1..=pieces.len())
+        .flat_map(|count| pieces.windows(count))
+        .filter_map(rate)
+        .max()
+        .expect("it has pieces")
 }
 
 proptest! {
@@ -244,16 +266,25 @@ proptest! {
 
 #[test]
 fn browsers_get_renditions_alone_where_idr_pictures_are_over_20_s_apart() {
-    for (gap_s, missing, offered) in [(20, &[][..], &["v0", "360p"][..]), (21, &["720p"], &["360p"])] {
-        let fragments: Vec<_> =
-            (0..60).map(|at| (SECOND, 9, if at % gap_s == 0 { Key } else { RecoveryPoint })).collect();
+    for (gap_s, missing, offered) in
+        [(20, &[][..], &["v0", "360p"][..]), (21, &["720p"], &["360p"])]
+    {
+        let fragments: Vec<_> = (0..60)
+            .map(|at| (SECOND, 9, if at % gap_s == 0 { Key } else { RecoveryPoint }))
+            .collect();
         let mut all = presentation(vec![stream(video("v0"), &fragments, &[])]);
         assert_eq!(missing_renditions(&all, vec![]), missing);
         all.streams.push(short(video("360p")));
-        let names = |audience| all.video(audience).iter().map(|stream| stream.track.name.clone()).collect::<Vec<_>>();
+        let names = |audience| {
+            all.video(audience).iter().map(|stream| stream.track.name.clone()).collect::<Vec<_>>()
+        };
         assert_eq!(names(Audience::Browsers), offered);
         assert_eq!(names(Audience::Source), ["v0"]);
-        let is_independent = |audience| hls::master_playlist(&all, audience).contains("INDEPENDENT-SEGMENTS");
-        assert_eq!([Audience::Browsers, Audience::Source].map(is_independent), [true, missing.is_empty()]);
+        let is_independent =
+            |audience| hls::master_playlist(&all, audience).contains("INDEPENDENT-SEGMENTS");
+        assert_eq!(
+            [Audience::Browsers, Audience::Source].map(is_independent),
+            [true, missing.is_empty()]
+        );
     }
 }

@@ -28,10 +28,15 @@ pub struct Recipe {
 #[must_use]
 pub fn poster(stream: &Stream) -> Recipe {
     let first_us = stream.boundaries[0].time_us;
-    let at_us = Some(first_us + POSTER_AT_US).filter(|us| *us < stream.track.duration_us).unwrap_or(first_us);
+    let at_us = Some(first_us + POSTER_AT_US)
+        .filter(|us| *us < stream.track.duration_us)
+        .unwrap_or(first_us);
     let (bytes, key_us) = stream.bytes_for(at_us);
     // repeats a frame that stands until then
-    let select = format!("setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=25,trim=start={}us", at_us - key_us);
+    let select = format!(
+        "setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=25,trim=start={}us",
+        at_us - key_us
+    );
     let output_args = format!("-vf {select},{} {JPEG}", scale(&stream.track, POSTER_SIDE_MAX));
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }
@@ -49,7 +54,8 @@ pub fn strip(stream: &Stream, no: usize) -> Option<Recipe> {
     let times = times.chunks(STRIP_TILES).nth(no)?;
     // the first key picture of each range, which in an open GOP is not the first to be shown
     let from = times.iter().map(|us| us.cast_signed() - 10_000);
-    let wanted: Vec<_> = from.map(|us| format!("gte(t*1e6,{us})*not(gte(prev_selected_t*1e6,{us}))")).collect();
+    let wanted: Vec<_> =
+        from.map(|us| format!("gte(t*1e6,{us})*not(gte(prev_selected_t*1e6,{us}))")).collect();
     let select = format!("select='{}'", wanted.join("+"));
     Some(Recipe {
         ranges: times.iter().map(|us| stream.bytes_for(*us).0).collect(),
@@ -67,7 +73,8 @@ pub fn storyboard(stream: &Stream) -> String {
     let (times, (width, height)) = (tile_times_us(stream), fit(&stream.track, TILE_SIDE_MAX));
     let mut text = "WEBVTT\n".to_owned();
     for (at, &start_us) in times.iter().enumerate() {
-        let [from, to] = [start_us, times.get(at + 1).copied().unwrap_or(stream.track.duration_us)].map(timestamp);
+        let [from, to] = [start_us, times.get(at + 1).copied().unwrap_or(stream.track.duration_us)]
+            .map(timestamp);
         let (strip, x) = (at / STRIP_TILES, at % STRIP_TILES * width as usize);
         text += &format!("\n{from} --> {to}\n{strip}.jpg#xywh={x},0,{width},{height}\n");
     }
@@ -75,7 +82,12 @@ pub fn storyboard(stream: &Stream) -> String {
 }
 
 fn tile_times_us(stream: &Stream) -> Vec<u64> {
-    stream.pieces.iter().step_by(stream.pieces.len().div_ceil(TILES_MAX).max(1)).map(|piece| piece.start_us).collect()
+    stream
+        .pieces
+        .iter()
+        .step_by(stream.pieces.len().div_ceil(TILES_MAX).max(1))
+        .map(|piece| piece.start_us)
+        .collect()
 }
 
 fn fit(track: &Track, side_max: u32) -> (u32, u32) {

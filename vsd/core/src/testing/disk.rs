@@ -20,7 +20,9 @@ use std::{
 use bytes::Bytes;
 use vs_core::{hash::Hash, id::AssetId};
 
-use super::platter::{BLOCK_BYTES, Inode, SimDiskState, blocks_of, blocks_within, fault_fires, injected, patch};
+use super::platter::{
+    BLOCK_BYTES, Inode, SimDiskState, blocks_of, blocks_within, fault_fires, injected, patch,
+};
 use crate::storage::{
     chunk::VerifiedChunk,
     disk::{Disk, DiskSpace},
@@ -40,11 +42,17 @@ const EIO: i32 = 5;
 #[must_use]
 pub fn put(asset: u64, bytes: Bytes) -> Put {
     let hash = Hash::of(&bytes);
-    Put { asset: AssetId(asset), chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash") }
+    Put {
+        asset: AssetId(asset),
+        chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash"),
+    }
 }
 
 /// Writes all puts in one batch.
-pub fn write<D: Disk>(engine: &mut Engine<D>, puts: &[Put]) -> Vec<Result<WriteOutcome, WriteError>> {
+pub fn write<D: Disk>(
+    engine: &mut Engine<D>,
+    puts: &[Put],
+) -> Vec<Result<WriteOutcome, WriteError>> {
     engine.write_batch(&puts.iter().cloned().map(WriteOp::from).collect::<Vec<_>>())
 }
 
@@ -191,10 +199,17 @@ impl SimDisk {
     /// Cuts the power and restarts.
     pub fn power_cycle(&self, rng: &mut SimRng) {
         let mut state = self.state();
-        let freed: Vec<(u64, BTreeSet<usize>)> =
-            state.inodes.iter().map(|(number, inode)| (*number, &inode.durable_blocks - &inode.blocks)).collect();
-        let removed: Vec<String> =
-            state.durable_names.keys().filter(|name| !state.names.contains_key(*name)).cloned().collect();
+        let freed: Vec<(u64, BTreeSet<usize>)> = state
+            .inodes
+            .iter()
+            .map(|(number, inode)| (*number, &inode.durable_blocks - &inode.blocks))
+            .collect();
+        let removed: Vec<String> = state
+            .durable_names
+            .keys()
+            .filter(|name| !state.names.contains_key(*name))
+            .cloned()
+            .collect();
         let mut survives = rng.survival();
         state.inodes.values_mut().for_each(|inode| inode.reboot(&mut survives));
         state.reboot_names(&mut survives);
@@ -239,7 +254,11 @@ impl SimDisk {
     #[must_use]
     pub fn files(&self) -> BTreeMap<String, Vec<u8>> {
         let state = self.state();
-        state.names.iter().map(|(name, inode)| (name.clone(), state.inodes[inode].cached.clone())).collect()
+        state
+            .names
+            .iter()
+            .map(|(name, inode)| (name.clone(), state.inodes[inode].cached.clone()))
+            .collect()
     }
 
     /// Adds a durable file.
@@ -283,7 +302,11 @@ impl Disk for SimDisk {
     }
 
     fn open(&self, name: &str) -> io::Result<u64> {
-        self.call(DiskCall::Open)?.names.get(name).copied().ok_or_else(|| io::ErrorKind::NotFound.into())
+        self.call(DiskCall::Open)?
+            .names
+            .get(name)
+            .copied()
+            .ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
@@ -401,9 +424,14 @@ impl Disk for SimDisk {
     fn drop_cache(&self, file: &u64, offset: u64, bytes: u64) -> io::Result<()> {
         let mut state = self.call(DiskCall::Forget)?;
         let Inode { cached, durable, pending, .. } = state.inode(*file);
-        for block in blocks_within(at(offset), at(offset + bytes).min(cached.len()).next_multiple_of(BLOCK_BYTES)) {
+        for block in blocks_within(
+            at(offset),
+            at(offset + bytes).min(cached.len()).next_multiple_of(BLOCK_BYTES),
+        ) {
             let page = block * BLOCK_BYTES..cached.len().min((block + 1) * BLOCK_BYTES);
-            let waits = |(offset, bytes): &(usize, Vec<u8>)| *offset < page.end && page.start < offset + bytes.len();
+            let waits = |(offset, bytes): &(usize, Vec<u8>)| {
+                *offset < page.end && page.start < offset + bytes.len()
+            };
             if page.is_empty() || pending.iter().any(waits) {
                 continue;
             }

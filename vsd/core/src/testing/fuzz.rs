@@ -18,9 +18,10 @@ use crate::storage::{
     disk::EngineConfig,
     engine::Engine,
     format::{
-        BLOCK_BYTES, ENTRY_BYTES, FILE_HEADER_BYTES, FILE_HEADER_COPIES, FileHeader, FileHeaderCheck, FooterEntry,
-        RECORD_HEADER_BYTES, RECORDS_START, RecordHeader, RecoveredDamage, Salt, StoredKind, TRAILER_BYTES, Trailer,
-        decode_entries, encode_footer, file_name, record_bytes,
+        BLOCK_BYTES, ENTRY_BYTES, FILE_HEADER_BYTES, FILE_HEADER_COPIES, FileHeader,
+        FileHeaderCheck, FooterEntry, RECORD_HEADER_BYTES, RECORDS_START, RecordHeader,
+        RecoveredDamage, Salt, StoredKind, TRAILER_BYTES, Trailer, decode_entries, encode_footer,
+        file_name, record_bytes,
     },
     op::{WriteOp, WriteOutcome},
     reader::{ChunkReadError, EngineReader},
@@ -71,13 +72,17 @@ impl Decoder {
     #[must_use]
     pub fn samples(self) -> Vec<Vec<u8>> {
         match self {
-            Self::FileHeader => [NUMBER, (1 << 24) - 1].map(|number| file_header(number).encode().to_vec()).into(),
-            Self::Record => [(StoredKind::Chunk, 1), (StoredKind::Chunk, 2 << 20), (StoredKind::Tombstone, 0)]
-                .map(|(kind, bytes)| {
-                    let header = record(kind, 3, bytes).encode(SALT, RECORDS_START);
-                    placed(SALT, RECORDS_START, &header)
-                })
-                .into(),
+            Self::FileHeader => {
+                [NUMBER, (1 << 24) - 1].map(|number| file_header(number).encode().to_vec()).into()
+            }
+            Self::Record => {
+                [(StoredKind::Chunk, 1), (StoredKind::Chunk, 2 << 20), (StoredKind::Tombstone, 0)]
+                    .map(|(kind, bytes)| {
+                        let header = record(kind, 3, bytes).encode(SALT, RECORDS_START);
+                        placed(SALT, RECORDS_START, &header)
+                    })
+                    .into()
+            }
             Self::Footer => [0, 1, 5, 70].map(footer_of).into(),
             Self::Superblock => superblocks(),
         }
@@ -170,7 +175,8 @@ fn written(number: u32, seal: bool) -> Vec<u8> {
         disk.insert_file(&file_name(number - 1), &written(number - 1, true));
     }
     let (mut engine, _) = Engine::open(disk.clone(), config()).expect("a sound disk");
-    let puts: Vec<WriteOp> = chunks(number).into_iter().map(|(asset, bytes)| put(asset, bytes).into()).collect();
+    let puts: Vec<WriteOp> =
+        chunks(number).into_iter().map(|(asset, bytes)| put(asset, bytes).into()).collect();
     let gone = puts[1].key();
     let mut answers = engine.write_batch(&puts);
     answers.extend(engine.write_batch(&[WriteOp::Delete(gone)]));
@@ -218,7 +224,9 @@ fn mend_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
     let field = |at: usize| u64::from_le_bytes(*trailer[at..].first_chunk().expect("8 bytes"));
     let entries = usize::try_from(field(4) & u64::from(u32::MAX)).unwrap_or(usize::MAX);
     let first = usize::try_from(field(8).wrapping_sub(start)).unwrap_or(usize::MAX);
-    let listed = entries.checked_mul(ENTRY_BYTES).and_then(|length| before.get(first..first.checked_add(length)?));
+    let listed = entries
+        .checked_mul(ENTRY_BYTES)
+        .and_then(|length| before.get(first..first.checked_add(length)?));
     if let Some(listed) = listed {
         trailer[24..28].copy_from_slice(&crc32c::crc32c(listed).to_le_bytes());
     }
@@ -229,10 +237,15 @@ fn mend_superblock(bytes: &mut [u8]) {
     let copies = RECORDS_START.min(bytes.len() as u64);
     let (headers, _) = bytes.split_at_mut(usize::try_from(copies).expect("8192"));
     headers.chunks_exact_mut(FILE_HEADER_BYTES).for_each(mend_file_header);
-    let Some(salt) = bytes.get(24..40).and_then(|salt| salt.first_chunk()).copied().map(Salt) else { return };
+    let Some(salt) = bytes.get(24..40).and_then(|salt| salt.first_chunk()).copied().map(Salt)
+    else {
+        return;
+    };
     let mut offset = RECORDS_START;
     for block in bytes.chunks_mut(FILE_HEADER_BYTES).skip(FILE_HEADER_COPIES) {
-        if let Some(header) = block.first_chunk_mut::<RECORD_HEADER_BYTES>().filter(|h| h.starts_with(b"VSRC")) {
+        if let Some(header) =
+            block.first_chunk_mut::<RECORD_HEADER_BYTES>().filter(|h| h.starts_with(b"VSRC"))
+        {
             mend_last(header, salt, offset);
         }
         offset += BLOCK_BYTES;
@@ -248,7 +261,9 @@ fn accepts_file_header(bytes: &[u8]) -> bool {
     match FileHeader::decode(block) {
         FileHeaderCheck::Valid(header) => {
             let mut canonical = block.to_vec();
-            canonical[HEADER_RESERVED.start + header.key.map_or(0, |key| key.0.len())..HEADER_RESERVED.end].fill(0);
+            canonical[HEADER_RESERVED.start + header.key.map_or(0, |key| key.0.len())
+                ..HEADER_RESERVED.end]
+                .fill(0);
             mend_file_header(&mut canonical);
             assert!(header.encode()[..] == canonical, "encoded otherwise: {header:?}");
             true
@@ -285,9 +300,13 @@ fn accepts_footer(bytes: &[u8]) -> bool {
     }
     let listed = trailer.entries as usize * ENTRY_BYTES;
     let Some(mut entries) = decode_entries(&footer[..listed], &trailer) else { return false };
-    let inside = |entry: &FooterEntry| entry.offset >= RECORDS_START && entry.end() <= trailer.records_end;
+    let inside =
+        |entry: &FooterEntry| entry.offset >= RECORDS_START && entry.end() <= trailer.records_end;
     assert!(entries.iter().all(inside));
-    let damage = RecoveredDamage { quarantined_bytes: trailer.quarantined_bytes, durable_to: trailer.durable_to };
+    let damage = RecoveredDamage {
+        quarantined_bytes: trailer.quarantined_bytes,
+        durable_to: trailer.durable_to,
+    };
     let again = encode_footer(&mut entries, trailer.records_end, damage, salt);
     footer[..listed].chunks_exact_mut(ENTRY_BYTES).for_each(|entry| entry[ENTRY_RESERVED].fill(0));
     let end = footer.len() - TRAILER_BYTES;
@@ -324,13 +343,19 @@ fn survives_open(bytes: &[u8]) -> bool {
     disk.insert_file(&file_name(NEIGHBOUR), &written(NEIGHBOUR, true));
     let (mut engine, recovery) = match Engine::open(disk.clone(), config()) {
         Ok(opened) => opened,
-        Err(OpenError::Newer { .. } | OpenError::OtherDirectory { .. } | OpenError::Key { .. }) => return false,
+        Err(OpenError::Newer { .. } | OpenError::OtherDirectory { .. } | OpenError::Key { .. }) => {
+            return false;
+        }
         Err(error) => panic!("{error}"),
     };
     for (nth, (asset, bytes)) in chunks(NEIGHBOUR).into_iter().enumerate() {
         let key = put(asset, bytes.clone()).key();
         let got = engine.reader().get(&key).ok();
-        assert!(got == Some(bytes).filter(|_| nth != 1), "the neighbour's {nth}: {:?}", recovery.findings);
+        assert!(
+            got == Some(bytes).filter(|_| nth != 1),
+            "the neighbour's {nth}: {:?}",
+            recovery.findings
+        );
     }
     let fresh = put(1 << 40, Bytes::from_static(b"stored later"));
     let answers = engine.write_batch(&[fresh.clone().into()]);

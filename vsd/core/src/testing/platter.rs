@@ -168,7 +168,8 @@ impl SimDiskState {
         for block in blocks_of(offset, end) {
             let piece = end.min((block + 1) * BLOCK_BYTES) - taken;
             if !inode.blocks.contains(&block) {
-                let allowed = enospc_after.unwrap_or(piece).min(enospc_for_good_after.unwrap_or(piece));
+                let allowed =
+                    enospc_after.unwrap_or(piece).min(enospc_for_good_after.unwrap_or(piece));
                 let fits = if free_blocks == 0 { 0 } else { piece.min(allowed) };
                 if let Some(left) = enospc_for_good_after {
                     *left -= fits;
@@ -190,7 +191,8 @@ impl SimDiskState {
     /// How much of a write is done, if it fails.
     pub(super) fn torn(&mut self, bytes: usize) -> Option<usize> {
         let killed = self.faults.killed_after == Some(0) && self.rng.below(2) == 0;
-        (fault_fires(&mut self.faults.write_fails_after) || killed).then(|| self.rng.below(bytes.max(1)))
+        (fault_fires(&mut self.faults.write_fails_after) || killed)
+            .then(|| self.rng.below(bytes.max(1)))
     }
 }
 
@@ -212,10 +214,17 @@ impl Inode {
     }
 
     /// Makes the surviving sectors of a write durable.
-    pub(super) fn keep(&mut self, offset: usize, bytes: &[u8], survives: &mut impl FnMut() -> bool) {
+    pub(super) fn keep(
+        &mut self,
+        offset: usize,
+        bytes: &[u8],
+        survives: &mut impl FnMut() -> bool,
+    ) {
         let mut at = 0;
         while at < bytes.len() {
-            let end = bytes.len().min((offset + at) / SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES - offset);
+            let end = bytes
+                .len()
+                .min((offset + at) / SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES - offset);
             if survives() {
                 patch(&mut self.durable, offset + at, &bytes[at..end]);
             }
@@ -252,7 +261,9 @@ impl Inode {
 
     pub(super) fn has_data(&self, block: usize) -> bool {
         let end = self.durable.len().min((block + 1) * BLOCK_BYTES);
-        self.durable.get(block * BLOCK_BYTES..end).is_some_and(|bytes| bytes.iter().any(|byte| *byte != 0))
+        self.durable
+            .get(block * BLOCK_BYTES..end)
+            .is_some_and(|bytes| bytes.iter().any(|byte| *byte != 0))
     }
 
     /// Synced bytes must not change, except zeros of a hole and bytes that were given up.
@@ -260,8 +271,9 @@ impl Inode {
         let end = (offset + bytes.len()).min(self.synced_to);
         for at in offset..end {
             let old = self.cached[at];
-            let free =
-                old == 0 || self.flipped.contains(&at) || self.failed_punches.iter().any(|range| range.contains(&at));
+            let free = old == 0
+                || self.flipped.contains(&at)
+                || self.failed_punches.iter().any(|range| range.contains(&at));
             assert!(free || old == bytes[at - offset], "synced byte {at} is written over");
         }
     }

@@ -7,8 +7,8 @@ use crate::storage::{
     chunk::ChunkKey,
     disk::EngineConfig,
     format::{
-        FILE_HEADER_COPIES, FileHeader, FooterEntry, RECORDS_START, RecoveredDamage, StoredKind, encode_footer,
-        file_name, footer_bytes, record_bytes,
+        FILE_HEADER_COPIES, FileHeader, FooterEntry, RECORDS_START, RecoveredDamage, StoredKind,
+        encode_footer, file_name, footer_bytes, record_bytes,
     },
 };
 
@@ -28,7 +28,12 @@ pub struct SparseSuperblock {
 /// # Panics
 /// When no such chunk fits.
 #[must_use]
-pub fn superblock(config: &EngineConfig, number: u32, chunk_bytes: u32, first: u64) -> SparseSuperblock {
+pub fn superblock(
+    config: &EngineConfig,
+    number: u32,
+    chunk_bytes: u32,
+    first: u64,
+) -> SparseSuperblock {
     let record = record_bytes(chunk_bytes);
     let most = (config.superblock_bytes_max - RECORDS_START) / record;
     let room = |chunks: &u64| {
@@ -45,8 +50,13 @@ pub fn superblock(config: &EngineConfig, number: u32, chunk_bytes: u32, first: u
     };
     let salt = config.salt(number);
     let footer_offset = RECORDS_START + chunks * record;
-    let footer =
-        encode_footer(&mut (0..chunks).map(entry).collect::<Vec<_>>(), footer_offset, RecoveredDamage::default(), salt);
-    let header = FileHeader { number, dir: config.dir, salt, key: None }.encode().repeat(FILE_HEADER_COPIES);
+    let footer = encode_footer(
+        &mut (0..chunks).map(entry).collect::<Vec<_>>(),
+        footer_offset,
+        RecoveredDamage::default(),
+        salt,
+    );
+    let header =
+        FileHeader { number, dir: config.dir, salt, key: None }.encode().repeat(FILE_HEADER_COPIES);
     SparseSuperblock { name: file_name(number), header, footer_offset, footer, chunks }
 }

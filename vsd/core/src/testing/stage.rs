@@ -67,7 +67,11 @@ impl TestCluster {
         let meta = TestMeta::of(nodes);
         let node = |id| ClusterNode { state: NodeState::Up, ..ClusterNode::unknown(NodeId(id)) };
         let epoch = meta.view().current_epoch().expect("readable").expect("bootstrapped");
-        let view = ClusterView { leader: Some(NodeId(1)), epoch, nodes: (1..=nodes.into()).map(node).collect() };
+        let view = ClusterView {
+            leader: Some(NodeId(1)),
+            epoch,
+            nodes: (1..=nodes.into()).map(node).collect(),
+        };
         let zero = Duration::ZERO;
         let inner = TestClusterInner {
             meta,
@@ -95,7 +99,8 @@ impl TestCluster {
     pub(crate) fn add_video(&self, n: u8) -> AssetId {
         let mut inner = self.inner();
         let (asset, ballot) = (inner.meta.open(begin(n)), Ballot(1));
-        let nodes = inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
+        let nodes =
+            inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
         let nodes: BTreeSet<_> = nodes.iter().map(|node| node.id).collect();
         let mut part = |name, byte: u8| {
             let hash = Hash::of(&[byte]);
@@ -132,7 +137,12 @@ impl TestCluster {
 
     pub(crate) fn set_condition(&self, node: u64, state: NodeState) {
         let mut inner = self.inner();
-        let node = inner.view.nodes.iter_mut().find(|known| known.id == NodeId(node)).expect("it is known");
+        let node = inner
+            .view
+            .nodes
+            .iter_mut()
+            .find(|known| known.id == NodeId(node))
+            .expect("it is known");
         node.state = state;
     }
 
@@ -193,12 +203,16 @@ impl ChunkSource for TestCluster {
     async fn get(&self, node: NodeId, _: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
         let inner = self.inner();
         let held = inner.held.get(&chunk).filter(|(_, nodes)| nodes.contains(&node));
-        held.map(|(bytes, _)| bytes.clone()).ok_or_else(|| FetchError::Absent(format!("{node} has no {chunk}")))
+        held.map(|(bytes, _)| bytes.clone())
+            .ok_or_else(|| FetchError::Absent(format!("{node} has no {chunk}")))
     }
 
     fn report_corrupt(&self, _: NodeId, _: AssetId, _: ChunkHash) {}
 
-    async fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
         Some(work())
     }
 }
@@ -271,8 +285,12 @@ impl NodeHost for TestCluster {
 
     async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
         let inner = self.inner();
-        let has = |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
-        chunks.iter().map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing }).collect()
+        let has =
+            |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
+        chunks
+            .iter()
+            .map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing })
+            .collect()
     }
 
     async fn put_chunk(

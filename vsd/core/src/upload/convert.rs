@@ -60,7 +60,9 @@ impl Conversion {
         file_bytes: u64,
     ) -> Result<(), Interruption> {
         let host = writer.host;
-        while let Some(mut tracks) = self.passes.last().filter(|_| !self.has_lost_picture()).cloned() {
+        while let Some(mut tracks) =
+            self.passes.last().filter(|_| !self.has_lost_picture()).cloned()
+        {
             if tracks.iter().any(|plan| writer.has_committed(&plan.track.name)) {
                 return Err(Interruption::NewBallot);
             }
@@ -70,30 +72,49 @@ impl Conversion {
                     self.had_read_errors |= pass.had_read_errors;
                     vec![self.fall_back(host, pass.failed)]
                 }
-                Err(PassError::Interrupted(failure) | PassError::Process(ProcessError::NotRunnable(failure))) => {
+                Err(
+                    PassError::Interrupted(failure)
+                    | PassError::Process(ProcessError::NotRunnable(failure)),
+                ) => {
                     self.restarts = 0;
                     return Err(Interruption::Failed(failure));
                 }
-                Err(PassError::Process(ProcessError::Killed(why))) if self.restarts < RESTARTS_MAX => {
+                Err(PassError::Process(ProcessError::Killed(why)))
+                    if self.restarts < RESTARTS_MAX =>
+                {
                     self.restarts += 1;
                     host.on_event(UploadEvent::ProcessKilled { why: &why });
-                    unless_cancelled(host, host.node().sleep(RESTART_DELAY)).await.map_err(Interruption::Failed)?;
+                    unless_cancelled(host, host.node().sleep(RESTART_DELAY))
+                        .await
+                        .map_err(Interruption::Failed)?;
                     continue;
                 }
                 Err(PassError::Process(ProcessError::TimedOut(why))) => {
                     // only a transcoded picture takes that long
-                    let slowest =
-                        tracks.iter().rposition(TrackPlan::decodes_video).map_or(0..tracks.len(), |at| at..at + 1);
-                    self.fall_back(host, tracks.drain(slowest).map(|plan| (plan, TrackError::Unusable(why.clone()))));
+                    let slowest = tracks
+                        .iter()
+                        .rposition(TrackPlan::decodes_video)
+                        .map_or(0..tracks.len(), |at| at..at + 1);
+                    self.fall_back(
+                        host,
+                        tracks.drain(slowest).map(|plan| (plan, TrackError::Unusable(why.clone()))),
+                    );
                     vec![tracks]
                 }
                 Err(PassError::ClockJump) => {
                     self.media.keeps_gaps = false;
                     continue;
                 }
-                Err(PassError::Process(_)) if tracks.len() > 1 => vec![tracks.split_off(tracks.len() / 2), tracks],
+                Err(PassError::Process(_)) if tracks.len() > 1 => {
+                    vec![tracks.split_off(tracks.len() / 2), tracks]
+                }
                 Err(PassError::Process(ProcessError::Failed(why) | ProcessError::Killed(why))) => {
-                    vec![self.fall_back(host, tracks.pop().map(|plan| (plan, TrackError::Failed(why))))]
+                    vec![
+                        self.fall_back(
+                            host,
+                            tracks.pop().map(|plan| (plan, TrackError::Failed(why))),
+                        ),
+                    ]
                 }
             };
             self.passes.pop();

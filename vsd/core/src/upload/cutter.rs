@@ -66,13 +66,18 @@ pub(crate) struct Cutter<'a> {
 impl<'a> Cutter<'a> {
     pub(crate) fn new(plan: &'a TrackPlan, file_bytes: u64, media: &MediaPlan) -> Self {
         let file_us = media.source.duration_us;
-        let is_adts = plan.codec == "aac" && plan.mode != ConversionMode::Transcode && media.is_container(ADTS);
+        let is_adts = plan.codec == "aac"
+            && plan.mode != ConversionMode::Transcode
+            && media.is_container(ADTS);
         let bytes_left = match plan.track.kind.is_audio_or_video() {
-            true => file_bytes.saturating_mul(TRACK_GROWTH_FACTOR).saturating_add(TRACK_GROWTH_BYTES),
+            true => {
+                file_bytes.saturating_mul(TRACK_GROWTH_FACTOR).saturating_add(TRACK_GROWTH_BYTES)
+            }
             false => SEGMENT_BYTES_MAX as u64,
         };
         let (init, splitter, segmenter, whole) = Default::default();
-        let still_us_max = if file_us == 0 { STILL_US_MAX } else { (file_us + STILL_MARGIN_US).min(STILL_US_MAX) };
+        let still_us_max =
+            if file_us == 0 { STILL_US_MAX } else { (file_us + STILL_MARGIN_US).min(STILL_US_MAX) };
         Self {
             plan,
             init,
@@ -89,7 +94,8 @@ impl<'a> Cutter<'a> {
     /// Returns the segments that these bytes complete.
     pub(crate) fn push(&mut self, bytes: &[u8]) -> Result<Vec<MediaSegment>, TrackError> {
         let left = self.bytes_left.checked_sub(bytes.len() as u64);
-        self.bytes_left = left.ok_or_else(|| TrackError::Unusable("the track became far too large".to_owned()))?;
+        self.bytes_left =
+            left.ok_or_else(|| TrackError::Unusable("the track became far too large".to_owned()))?;
         let mut segments = Vec::new();
         if !self.plan.track.kind.is_audio_or_video() {
             self.whole.extend_from_slice(bytes);
@@ -134,20 +140,30 @@ impl<'a> Cutter<'a> {
             return Err(TrackError::ClockJump(fragment.duration_us));
         }
         if fragment.duration_us > GAP_US_MIN {
-            self.last_gap = fragment.start_us..fragment.start_us.saturating_add(fragment.duration_us);
+            self.last_gap =
+                fragment.start_us..fragment.start_us.saturating_add(fragment.duration_us);
         }
         // broadcasts change between stereo and 5.1, but MP4 has one header for all frames
-        if let (Some(seen), Some([first @ 0..0x40, ..])) = (&mut self.first_elements, find(&fragment.bytes, b"mdat")) {
+        if let (Some(seen), Some([first @ 0..0x40, ..])) =
+            (&mut self.first_elements, find(&fragment.bytes, b"mdat"))
+        {
             seen[usize::from(first >> 5)] = true;
         }
-        if self.first_elements == Some([true; 2]) { Err(failed("its number of channels changes")) } else { Ok(()) }
+        if self.first_elements == Some([true; 2]) {
+            Err(failed("its number of channels changes"))
+        } else {
+            Ok(())
+        }
     }
 
     /// Players of fragmented files show frames that an edit list hides. So there may be none, except the one frame of
     /// priming that every audio codec has.
     fn hides_frames(&self, fragment: &Fragment) -> bool {
-        let allowed_us =
-            if self.plan.track.kind == TrackKind::Audio { fragment.frame_us } else { fragment.frame_us / 2 };
+        let allowed_us = if self.plan.track.kind == TrackKind::Audio {
+            fragment.frame_us
+        } else {
+            fragment.frame_us / 2
+        };
         fragment.hidden_us > allowed_us + 1 && self.plan.mode != ConversionMode::Transcode
     }
 }

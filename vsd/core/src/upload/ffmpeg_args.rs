@@ -30,7 +30,10 @@ impl FfmpegVersion {
     #[must_use]
     pub fn parse(output: &str) -> Self {
         let parse_line = |line: &str| {
-            let mut numbers = line.strip_prefix("libavformat")?.split('.').map(|number| number.trim().parse().ok());
+            let mut numbers = line
+                .strip_prefix("libavformat")?
+                .split('.')
+                .map(|number| number.trim().parse().ok());
             Some(Self(numbers.next()??, numbers.next()??))
         };
         output.lines().find_map(parse_line).unwrap_or(Self::RELEASE_6_1)
@@ -49,10 +52,16 @@ impl FfmpegVersion {
 
 /// The arguments from the input on that write each of `tracks` to a pipe of its own.
 #[must_use]
-pub fn pass_args(input: &str, media: &MediaPlan, tracks: &[TrackPlan], version: FfmpegVersion) -> Vec<String> {
+pub fn pass_args(
+    input: &str,
+    media: &MediaPlan,
+    tracks: &[TrackPlan],
+    version: FfmpegVersion,
+) -> Vec<String> {
     // a copy needs the times that AVI and DVDs leave out; a decoder knows them better
 
-    let flags: &[&str] = if tracks.iter().any(TrackPlan::decodes_video) { &[] } else { &["-fflags", "+genpts"] };
+    let flags: &[&str] =
+        if tracks.iter().any(TrackPlan::decodes_video) { &[] } else { &["-fflags", "+genpts"] };
     let gaps: &[&str] = if media.keeps_gaps { &["-dts_delta_threshold", "3600"] } else { &[] };
     let mut outputs = String::new();
     for (fd, plan) in (FIRST_OUTPUT_FD..).zip(tracks) {
@@ -62,12 +71,20 @@ pub fn pass_args(input: &str, media: &MediaPlan, tracks: &[TrackPlan], version: 
             TrackKind::Poster => "-frames:v 1 -f image2pipe",
             _ => MUXER,
         };
-        outputs += &format!("-map 0:{} -map_metadata -1 -map_chapters -1 {codec} {muxer} pipe:{fd} ", plan.stream);
+        outputs += &format!(
+            "-map 0:{} -map_metadata -1 -map_chapters -1 {codec} {muxer} pipe:{fd} ",
+            plan.stream
+        );
     }
     if media.is_container(DISCONTINUOUS) {
         // every pass reads the same streams, and so has the same clock
-        let others = media.tracks.iter().filter(|plan| tracks.iter().all(|written| written.stream != plan.stream));
-        outputs.extend(others.map(|plan| format!("-map 0:{} -c copy -f null /dev/null ", plan.stream)));
+        let others = media
+            .tracks
+            .iter()
+            .filter(|plan| tracks.iter().all(|written| written.stream != plan.stream));
+        outputs.extend(
+            others.map(|plan| format!("-map 0:{} -c copy -f null /dev/null ", plan.stream)),
+        );
     }
     flags
         .iter()
@@ -101,7 +118,9 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
             let timing = version.keep_frame_times();
             let deinterlace = deinterlace_filter(track.width, track.height);
             let colours = sdr_args(plan.hdr);
-            format!("{VIDEO_ENCODER} {timing} -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}")
+            format!(
+                "{VIDEO_ENCODER} {timing} -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}"
+            )
         }
         (_, TrackKind::Audio) => {
             let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };
@@ -137,7 +156,10 @@ mod tests {
             ));
             let args = pass_args("file:a b", &media, &media.tracks, version);
             assert_eq!(args[..2], ["-i", "file:a b"]);
-            assert!(args.windows(2).any(|pair| pair == [timing, "passthrough"]), "{release}: {args:?}");
+            assert!(
+                args.windows(2).any(|pair| pair == [timing, "passthrough"]),
+                "{release}: {args:?}"
+            );
             assert_eq!(
                 ["", "Conversion failed"].map(|text| version.is_255_a_signal(text)),
                 [true, !fails_with_255],

@@ -64,7 +64,11 @@ pub trait UploadHost: TrackHost {
     /// `NoSpace` if it has not.
     fn check_spool_space(&self, more: u64) -> Result<(), Failure>;
 
-    fn read_spool(&self, at: u64, bytes: usize) -> impl Future<Output = Result<Bytes, Failure>> + Send;
+    fn read_spool(
+        &self,
+        at: u64,
+        bytes: usize,
+    ) -> impl Future<Output = Result<Bytes, Failure>> + Send;
 
     /// What the client sent with the file.
     fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
@@ -79,7 +83,10 @@ pub trait UploadHost: TrackHost {
     ) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
 
     /// Makes the complete file durable.
-    fn sync_spool(&self, file: Self::SpoolWriter) -> impl Future<Output = Result<(), Failure>> + Send;
+    fn sync_spool(
+        &self,
+        file: Self::SpoolWriter,
+    ) -> impl Future<Output = Result<(), Failure>> + Send;
 
     /// Runs ffprobe on the spooled file and plans its tracks.
     ///
@@ -99,9 +106,14 @@ pub trait UploadHost: TrackHost {
 }
 
 /// The result of `work`, unless processing stops first.
-pub(crate) async fn unless_cancelled<T>(host: &impl UploadHost, work: impl Future<Output = T>) -> Result<T, Failure> {
+pub(crate) async fn unless_cancelled<T>(
+    host: &impl UploadHost,
+    work: impl Future<Output = T>,
+) -> Result<T, Failure> {
     match select(pin!(host.cancelled()), pin!(work)).await {
-        Either::Left(_) => Err(Failure::new(ErrorCode::Unreachable, "upload processing was cancelled")),
+        Either::Left(_) => {
+            Err(Failure::new(ErrorCode::Unreachable, "upload processing was cancelled"))
+        }
         Either::Right((ended, _)) => Ok(ended),
     }
 }
@@ -112,7 +124,8 @@ pub trait Program: Send {
     ///
     /// # Errors
     /// When there will be no more, because it hangs or takes too long.
-    fn read(&mut self) -> impl Future<Output = Result<Option<(usize, Bytes)>, ProcessError>> + Send;
+    fn read(&mut self)
+    -> impl Future<Output = Result<Option<(usize, Bytes)>, ProcessError>> + Send;
 
     /// Waits for the exit after the end of the output. Returns whether it reported errors that it went past.
     ///
@@ -140,7 +153,9 @@ pub enum ProcessError {
 impl From<ProcessError> for Failure {
     fn from(error: ProcessError) -> Self {
         match error {
-            ProcessError::Failed(why) | ProcessError::TimedOut(why) => Self::new(ErrorCode::MediaRejected, why),
+            ProcessError::Failed(why) | ProcessError::TimedOut(why) => {
+                Self::new(ErrorCode::MediaRejected, why)
+            }
             ProcessError::Killed(why) => Self::new(ErrorCode::Busy, why),
             ProcessError::NotRunnable(failure) => failure,
         }

@@ -61,7 +61,10 @@ pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &F
         }
         for asset in assets {
             let indexed = index_asset(node, asset).await;
-            if !indexed.inspect_err(|Unavailable(failure)| on_failure(asset, failure)).unwrap_or(false) {
+            if !indexed
+                .inspect_err(|Unavailable(failure)| on_failure(asset, failure))
+                .unwrap_or(false)
+            {
                 retries.push_back((node.now() + RETRY_DELAY, asset));
             }
         }
@@ -78,7 +81,9 @@ fn next_assets(node: &impl NodeHost, after: Option<AssetId>) -> Option<Vec<Asset
 /// Returns whether nothing is left to do for the asset.
 async fn index_asset(node: &impl NodeHost, asset: AssetId) -> Result<bool, Unavailable> {
     let record = node.local_state().view().asset(asset)?;
-    let Some(record) = record.filter(|record| record.state != AssetState::Dead) else { return Ok(true) };
+    let Some(record) = record.filter(|record| record.state != AssetState::Dead) else {
+        return Ok(true);
+    };
     let is_readable = record.is_finished() && !record.damaged;
     let Some(head) = record.into_head().filter(|_| is_readable) else { return Ok(false) };
     for track in &head.tracks {
@@ -104,7 +109,8 @@ async fn read_page(
     let (wanted, mut segments) = (no * PAGE_SEGMENTS..(no + 1) * PAGE_SEGMENTS, Vec::new());
     let bytes_per_s = node.local_state().view().setting(SettingName::RepairRate)?;
     for (at, named) in track.parts.iter().enumerate() {
-        if named.first_segment >= wanted.end || named.first_segment + named.segments <= wanted.start {
+        if named.first_segment >= wanted.end || named.first_segment + named.segments <= wanted.start
+        {
             continue;
         }
         let mut stored = StoredPart::load(node, head, track, at).await?;
@@ -114,10 +120,15 @@ async fn read_page(
             }
             let mut bytes = track.init.clone();
             for chunk in &segment.chunks {
-                bytes.extend_from_slice(&stored.read(node, head, chunk).await.map_err(Unavailable)?);
+                bytes
+                    .extend_from_slice(&stored.read(node, head, chunk).await.map_err(Unavailable)?);
             }
             segments.push(index_segment(bytes));
-            node.sleep(Duration::from_micros(segment.bytes() * 1_000_000 / bytes_per_s.max(1)) * RATE_DIVISOR).await;
+            node.sleep(
+                Duration::from_micros(segment.bytes() * 1_000_000 / bytes_per_s.max(1))
+                    * RATE_DIVISOR,
+            )
+            .await;
         }
     }
     Ok(IndexPage { track: track.sha256, no, segments })

@@ -44,7 +44,11 @@ pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
         match renewal {
             LeaseAction::Renew(ballot) => {
                 was_held = true;
-                let renewed = host.node().propose(Command::LeaseRenew { upload, ballot }).await.map_err(Failure::from);
+                let renewed = host
+                    .node()
+                    .propose(Command::LeaseRenew { upload, ballot })
+                    .await
+                    .map_err(Failure::from);
                 // another attempt may have taken it over meanwhile, which the next check shows
                 if let Err(failure) = renewed.and_then(|renewed| Ok(renewed.into_result()?)) {
                     host.on_event(UploadEvent::LeaseNotRenewed(&failure));
@@ -63,8 +67,12 @@ async fn check_lease<W: UploadHost>(
     was_held: bool,
 ) -> Result<(LeaseAction, Duration), Failure> {
     let state = host.node().linearizable_state().await?;
-    let found = state.view().setting(SettingName::UploadLease).and_then(|ms| Ok((ms, state.view().upload(upload)?)));
-    let (lease_ms, record) = found.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
+    let found = state
+        .view()
+        .setting(SettingName::UploadLease)
+        .and_then(|ms| Ok((ms, state.view().upload(upload)?)));
+    let (lease_ms, record) =
+        found.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     Ok((
         lease_action(record.as_ref(), host.node().node_id(), was_held),
         Duration::from_millis(lease_ms) / RENEWALS_PER_LEASE,
@@ -85,8 +93,14 @@ pub(crate) enum UploadRole {
     NotInvolved,
 }
 
-pub(crate) fn upload_role(record: &UploadRecord, node: NodeId, now: ClusterTime, lease_ms: u64) -> UploadRole {
-    let silent_from = record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1));
+pub(crate) fn upload_role(
+    record: &UploadRecord,
+    node: NodeId,
+    now: ClusterTime,
+    lease_ms: u64,
+) -> UploadRole {
+    let silent_from =
+        record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1));
     match record.phase {
         UploadPhase::Receiving | UploadPhase::Ended(_) => UploadRole::NotInvolved,
         _ if record.node == node => UploadRole::Owner,
@@ -111,7 +125,8 @@ pub struct UploadScan {
 pub fn scan_uploads(view: &View<'_>, node: NodeId) -> Result<UploadScan, TableError> {
     let (now, lease_ms) = (view.cluster_time()?, view.setting(SettingName::UploadLease)?);
     let silence = Duration::from_millis(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES));
-    let (mut found, mut after) = (UploadScan { takeover_after: silence, ..UploadScan::default() }, None);
+    let (mut found, mut after) =
+        (UploadScan { takeover_after: silence, ..UploadScan::default() }, None);
     loop {
         let page = view.uploads(after, PAGE_ITEMS_MAX)?;
         let Some(last) = page.last() else { return Ok(found) };
@@ -158,9 +173,15 @@ pub(crate) enum LeaseAction {
     Stop,
 }
 
-pub(crate) fn lease_action(record: Option<&UploadRecord>, node: NodeId, was_held: bool) -> LeaseAction {
+pub(crate) fn lease_action(
+    record: Option<&UploadRecord>,
+    node: NodeId,
+    was_held: bool,
+) -> LeaseAction {
     match record {
-        Some(record) if record.node == node && !record.is_over() => LeaseAction::Renew(record.ballot),
+        Some(record) if record.node == node && !record.is_over() => {
+            LeaseAction::Renew(record.ballot)
+        }
         _ if was_held => LeaseAction::Stop,
         _ => LeaseAction::Wait,
     }
@@ -215,11 +236,21 @@ mod tests {
         };
         for leases in 0..30 {
             assert_eq!(role_of(&stored, 1, leases), UploadRole::Owner);
-            let of_others =
-                if leases < TAKEOVER_AFTER_LEASES { UploadRole::NotInvolved } else { UploadRole::Successor };
+            let of_others = if leases < TAKEOVER_AFTER_LEASES {
+                UploadRole::NotInvolved
+            } else {
+                UploadRole::Successor
+            };
             assert_eq!(role_of(&stored, 2, leases), of_others, "after {leases} leases");
-            assert_eq!(role_of(&received, 2, leases), UploadRole::NotInvolved, "its bytes are with its node alone");
-            assert_eq!(role_of(&upload(UploadPhase::Ended(UploadEnd::Ready)), 1, leases), UploadRole::NotInvolved);
+            assert_eq!(
+                role_of(&received, 2, leases),
+                UploadRole::NotInvolved,
+                "its bytes are with its node alone"
+            );
+            assert_eq!(
+                role_of(&upload(UploadPhase::Ended(UploadEnd::Ready)), 1, leases),
+                UploadRole::NotInvolved
+            );
         }
     }
 
@@ -229,7 +260,10 @@ mod tests {
         let over = upload(UploadPhase::Ended(UploadEnd::Aborted));
         for was_held in [false, true] {
             let without = if was_held { LeaseAction::Stop } else { LeaseAction::Wait };
-            assert_eq!(lease_action(Some(&stored), NodeId(1), was_held), LeaseAction::Renew(Ballot(4)));
+            assert_eq!(
+                lease_action(Some(&stored), NodeId(1), was_held),
+                LeaseAction::Renew(Ballot(4))
+            );
             assert_eq!(lease_action(Some(&stored), NodeId(2), was_held), without);
             assert_eq!(lease_action(Some(&over), NodeId(1), was_held), without);
             assert_eq!(lease_action(None, NodeId(1), was_held), without);

@@ -116,7 +116,14 @@ impl TrackBuilder {
         hasher.update(&track.init);
         let bytes = track.init.len() as u64;
         let part = empty_part(&track, 0, 0);
-        let counts = Track { segments: 0, chunks: 0, duration_us: 0, parity_bytes: 0, parts: Vec::new(), ..track };
+        let counts = Track {
+            segments: 0,
+            chunks: 0,
+            duration_us: 0,
+            parity_bytes: 0,
+            parts: Vec::new(),
+            ..track
+        };
         let deal = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
         Self {
             track: Track { bytes, ballot, ..counts },
@@ -134,7 +141,12 @@ impl TrackBuilder {
     }
 
     /// Adds the next segment. Returns the groups that it completes.
-    pub fn push_segment(&mut self, start_us: u64, duration_us: u64, chunks: Vec<Bytes>) -> Vec<GroupData> {
+    pub fn push_segment(
+        &mut self,
+        start_us: u64,
+        duration_us: u64,
+        chunks: Vec<Bytes>,
+    ) -> Vec<GroupData> {
         let count = chunks.len();
         let mut filled = Vec::new();
         for chunk in chunks {
@@ -172,15 +184,19 @@ impl TrackBuilder {
         }
         let mut sealed = Vec::new();
         while let Some(Some(_)) = self.groups.front() {
-            let StoredGroup { data, parity, misplaced } = self.groups.pop_front().flatten().unwrap_or_default();
+            let StoredGroup { data, parity, misplaced } =
+                self.groups.pop_front().flatten().unwrap_or_default();
             self.stored.extend(data);
             self.part.misplaced.extend(misplaced);
             if !parity.is_empty() {
-                self.track.parity_bytes += parity.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
+                self.track.parity_bytes +=
+                    parity.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
                 self.part.parity.push(StripeParity { stripe: self.first_group, chunks: parity });
             }
             self.first_group += 1;
-            while let Some(whole) = self.segments.pop_front_if(|segment| segment.chunks <= self.stored.len()) {
+            while let Some(whole) =
+                self.segments.pop_front_if(|segment| segment.chunks <= self.stored.len())
+            {
                 sealed.extend(self.enter(&whole));
             }
         }
@@ -196,7 +212,9 @@ impl TrackBuilder {
     /// The finished track and its last part, once every group is stored.
     #[must_use]
     pub fn finish(mut self) -> (Track, Option<EncodedPart>) {
-        debug_assert!(self.groups.is_empty() && self.open_group.is_empty() && self.segments.is_empty());
+        debug_assert!(
+            self.groups.is_empty() && self.open_group.is_empty() && self.segments.is_empty()
+        );
         let last = self.seal();
         self.track.sha256 = self.hasher.finish();
         (self.track, last)
@@ -214,7 +232,8 @@ impl TrackBuilder {
     /// Adds a stored segment. Returns the part that it ends, if any.
     fn enter(&mut self, pending: &PendingSegment) -> Option<EncodedPart> {
         let chunks: Vec<_> = self.stored.drain(..pending.chunks).collect();
-        let segment = Segment { start_us: pending.start_us, duration_us: pending.duration_us, chunks };
+        let segment =
+            Segment { start_us: pending.start_us, duration_us: pending.duration_us, chunks };
         self.track.segments += 1;
         self.track.chunks += segment.chunks.len() as u64;
         self.track.bytes += segment.bytes();
@@ -233,7 +252,12 @@ impl TrackBuilder {
         let (bytes, hash) = part.encode();
         let length = u32::try_from(bytes.len()).expect("a part is short");
         let segments = self.track.segments - part.first_segment;
-        self.track.parts.push(PartRef { hash, bytes: length, first_segment: part.first_segment, segments });
+        self.track.parts.push(PartRef {
+            hash,
+            bytes: length,
+            first_segment: part.first_segment,
+            segments,
+        });
         Some(EncodedPart { bytes, hash })
     }
 }
@@ -269,7 +293,9 @@ mod tests {
     }
 
     fn parity_of(group: &GroupData) -> Vec<ChunkRef> {
-        (0..STRIPE_PARITY).map(|nth| named(format!("parity {nth} of {}", group.no).as_bytes())).collect()
+        (0..STRIPE_PARITY)
+            .map(|nth| named(format!("parity {nth} of {}", group.no).as_bytes()))
+            .collect()
     }
 
     /// The longest possible result: every member is misplaced.
@@ -282,7 +308,8 @@ mod tests {
             location: NodeId(u64::MAX),
             handoff: Some(NodeId(u64::MAX)),
         };
-        let misplaced = data.iter().chain(&parity).flat_map(|chunk| vec![misplaced(chunk); copies]).collect();
+        let misplaced =
+            data.iter().chain(&parity).flat_map(|chunk| vec![misplaced(chunk); copies]).collect();
         StoredGroup { data, parity, misplaced }
     }
 

@@ -82,8 +82,10 @@ pub(crate) async fn run_pass<W: UploadHost>(
         let (write, writing) = abortable(async move {
             // the init segment is known by then
             let first = received.next().await;
-            let track =
-                Track { init: init.get().map(|init: &Bytes| init.to_vec()).unwrap_or_default(), ..plan.track.clone() };
+            let track = Track {
+                init: init.get().map(|init: &Bytes| init.to_vec()).unwrap_or_default(),
+                ..plan.track.clone()
+            };
             let report = |until_us: u64, _| {
                 reached_ms.fetch_max(until_us / 1_000, Relaxed);
                 host.on_event(UploadEvent::Progress(reached_ms.load(Relaxed)));
@@ -102,8 +104,13 @@ pub(crate) async fn run_pass<W: UploadHost>(
     }
     let started = unless_cancelled(host, host.start_process(media, tracks)).await;
     let mut program = started.flatten().map_err(PassError::Interrupted)?;
-    let reading = read_outputs(&mut program, &mut outputs, media.keeps_gaps && tracks.len() == media.tracks.len());
-    let writing = writes.flat_map(stream::iter).try_collect::<Vec<_>>().map_err(PassError::Interrupted);
+    let reading = read_outputs(
+        &mut program,
+        &mut outputs,
+        media.keeps_gaps && tracks.len() == media.tracks.len(),
+    );
+    let writing =
+        writes.flat_map(stream::iter).try_collect::<Vec<_>>().map_err(PassError::Interrupted);
     let ended = unless_cancelled(host, try_join(reading, writing)).await;
     program.kill().await;
     let (had_read_errors, written) = ended.map_err(PassError::Interrupted)??;
@@ -113,7 +120,10 @@ pub(crate) async fn run_pass<W: UploadHost>(
         index: std::mem::take(&mut outputs[at].index),
     };
     let made = written.into_iter().map(made).collect();
-    let failed = tracks.iter().zip(outputs).filter_map(|(plan, output)| Some((plan.clone(), output.cutter.err()?)));
+    let failed = tracks
+        .iter()
+        .zip(outputs)
+        .filter_map(|(plan, output)| Some((plan.clone(), output.cutter.err()?)));
     Ok(PassOutcome { made, failed: failed.collect(), had_read_errors })
 }
 
@@ -131,10 +141,16 @@ async fn read_outputs<W: UploadHost>(
         if outputs.iter().all(|output| output.cutter.is_err()) {
             return Ok(false);
         }
-        if outputs.iter().flat_map(|output| &output.cutter).map(Cutter::buffered_bytes).sum::<usize>()
+        if outputs
+            .iter()
+            .flat_map(|output| &output.cutter)
+            .map(Cutter::buffered_bytes)
+            .sum::<usize>()
             > BUFFERED_BYTES_MAX
         {
-            return Err(PassError::Process(ProcessError::Failed("its segments need too much memory".to_owned())));
+            return Err(PassError::Process(ProcessError::Failed(
+                "its segments need too much memory".to_owned(),
+            )));
         }
     }
     let had_read_errors = program.wait().await.map_err(PassError::Process)?;
@@ -147,16 +163,24 @@ async fn read_outputs<W: UploadHost>(
 
 /// Whether picture and sound pause together, as where two recordings were joined.
 fn has_clock_jump<W: UploadHost>(outputs: &[Output<'_, W>]) -> bool {
-    let first_of =
-        |kind| outputs.iter().flat_map(|output| &output.cutter).find(|cutter| cutter.plan.track.kind == kind);
+    let first_of = |kind| {
+        outputs
+            .iter()
+            .flat_map(|output| &output.cutter)
+            .find(|cutter| cutter.plan.track.kind == kind)
+    };
     let both = first_of(TrackKind::Video).zip(first_of(TrackKind::Audio));
-    both.is_some_and(|(a, b)| a.last_gap.start.max(b.last_gap.start) < a.last_gap.end.min(b.last_gap.end))
-        || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
+    both.is_some_and(|(a, b)| {
+        a.last_gap.start.max(b.last_gap.start) < a.last_gap.end.min(b.last_gap.end)
+    }) || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
 }
 
 impl<W: UploadHost> Output<'_, W> {
     /// Passes on the segments of a step, or gives the track up.
-    async fn cut(&mut self, step: impl FnOnce(&mut Cutter<'_>) -> Result<Vec<MediaSegment>, TrackError>) {
+    async fn cut(
+        &mut self,
+        step: impl FnOnce(&mut Cutter<'_>) -> Result<Vec<MediaSegment>, TrackError>,
+    ) {
         let Ok(cutter) = &mut self.cutter else { return };
         match step(cutter) {
             Ok(segments) => {
@@ -167,7 +191,12 @@ impl<W: UploadHost> Output<'_, W> {
                     // if the writer failed, it reports that itself
                     drop(
                         self.segments
-                            .feed(ChunkedSegment { start_us, duration_us, chunks: self.writer.chunks(bytes), memory })
+                            .feed(ChunkedSegment {
+                                start_us,
+                                duration_us,
+                                chunks: self.writer.chunks(bytes),
+                                memory,
+                            })
                             .await,
                     );
                 }

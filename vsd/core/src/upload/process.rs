@@ -143,7 +143,9 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
     let mut wait = RETRY_MIN;
     let mut history = History::default();
     loop {
-        let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else { return UploadOutcome::Cancelled };
+        let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
+            return UploadOutcome::Cancelled;
+        };
         let mut broken = Box::pin(attempt(host, upload, &mut history)).await;
         drop(turn);
         if host.cancelled().now_or_never().is_some() {
@@ -151,7 +153,9 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
         }
         // the log may reject a command for other reasons, so the record decides
         if matches!(broken, Err(AttemptError::NotOurs)) && !is_over(host, upload).await {
-            broken = Err(AttemptError::Retry(internal("the metadata log refused a command of this upload")));
+            broken = Err(AttemptError::Retry(internal(
+                "the metadata log refused a command of this upload",
+            )));
         }
         // another node has taken it over after all
         if matches!(&broken, Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::Busy)
@@ -181,16 +185,24 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
 async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
     let Ok(state) = host.node().linearizable_state().await else { return false };
     let record = state.view().upload(upload);
-    record.is_ok_and(|record| record.is_none_or(|record| record.is_over() || record.node != host.node().node_id()))
+    record.is_ok_and(|record| {
+        record.is_none_or(|record| record.is_over() || record.node != host.node().node_id())
+    })
 }
 
-async fn attempt<W: UploadHost>(host: &W, upload: UploadId, history: &mut History) -> Result<(), AttemptError> {
+async fn attempt<W: UploadHost>(
+    host: &W,
+    upload: UploadId,
+    history: &mut History,
+) -> Result<(), AttemptError> {
     let record = {
         let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
         let lease_ms = view.setting(SettingName::UploadLease)?;
-        if upload_role(&record, host.node().node_id(), view.cluster_time()?, lease_ms) == UploadRole::NotInvolved {
+        if upload_role(&record, host.node().node_id(), view.cluster_time()?, lease_ms)
+            == UploadRole::NotInvolved
+        {
             return Err(AttemptError::NotOurs);
         }
         record
@@ -226,12 +238,23 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
-        let (UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes }) = record.phase else {
+        let (UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes }) =
+            record.phase
+        else {
             return Err(AttemptError::NotOurs);
         };
-        let layout =
-            view.layout(since)?.ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
-        let writer = TrackWriter { host, asset, version, ballot, scheme, layout, committed: Mutex::default() };
+        let layout = view
+            .layout(since)?
+            .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
+        let writer = TrackWriter {
+            host,
+            asset,
+            version,
+            ballot,
+            scheme,
+            layout,
+            committed: Mutex::default(),
+        };
         Ok(Self { host, record, writer, upgrade: view.upgrade()?, sha256, bytes })
     }
 
@@ -251,11 +274,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         match self.steps(history).await {
             Err(AttemptError::Rejected(failure)) => self.reject(failure).await,
             // another node may have enough room to finish it
-            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace && history.is_guest => {
+            Err(AttemptError::Retry(failure))
+                if failure.code == ErrorCode::NoSpace && history.is_guest =>
+            {
                 Err(AttemptError::Decline(failure))
             }
             // waiting would keep the file in the spool, which needs room itself
-            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace => self.give_up(failure).await,
+            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace => {
+                self.give_up(failure).await
+            }
             ended => ended,
         }
     }
@@ -280,7 +307,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         self.fit_plan(&mut plan, &sidecars);
         if !self.is_stored() && self.record.options.keep_original {
             self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
-            let track = unless_cancelled(self.host, self.store_original(&plan.source.container)).await??;
+            let track =
+                unless_cancelled(self.host, self.store_original(&plan.source.container)).await??;
             let (upload, ballot, source) = (self.record.id, self.ballot(), plan.source.clone());
             match self
                 .propose(Command::OriginalStored {
@@ -323,11 +351,16 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 .collect());
         }
         let sidecars = self.host.read_sidecars().await?;
-        let embedded = plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
+        let embedded =
+            plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
         let tracks = sidecar_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
         let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
-            let whole =
-                ChunkedSegment { start_us: 0, duration_us: 0, chunks: self.writer.chunks(sidecar.data), memory: None };
+            let whole = ChunkedSegment {
+                start_us: 0,
+                duration_us: 0,
+                chunks: self.writer.chunks(sidecar.data),
+                memory: None,
+            };
             self.writer.write(track, stream::iter([whole]), |_, _| {})
         });
         Ok(try_join_all(writes).await?)
@@ -359,7 +392,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 *kills += 1;
                 Err(AttemptError::Retry(internal(why)))
             }
-            Err(ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why)) => Ok(Err(why)),
+            Err(
+                ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why),
+            ) => Ok(Err(why)),
         }
     }
 
@@ -371,9 +406,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     /// Restores the spool from the stored and verified chunks of the original.
     async fn fetch_original(&self) -> Result<(), AttemptError> {
         let (host, node) = (self.host, self.host.node());
-        let head = node.linearizable_state().await?.view().head(self.asset())?.ok_or(AttemptError::NotOurs)?;
+        let head = node
+            .linearizable_state()
+            .await?
+            .view()
+            .head(self.asset())?
+            .ok_or(AttemptError::NotOurs)?;
         let original = head.tracks.iter().find(|track| track.name == ORIGINAL_TRACK);
-        let original = original.ok_or_else(|| internal("the manifest does not list the original"))?;
+        let original =
+            original.ok_or_else(|| internal("the manifest does not list the original"))?;
         let mut file = host.create_spool().await?;
         let mut left = self.bytes;
         for no in 0..original.parts.len() {
@@ -396,7 +437,12 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             for at in (0..self.bytes).step_by(chunk_bytes_max) {
                 let left = usize::try_from(self.bytes - at).unwrap_or(chunk_bytes_max);
                 let chunk = self.host.read_spool(at, left.min(chunk_bytes_max)).await?;
-                let made = ChunkedSegment { start_us: 0, duration_us: 0, chunks: vec![chunk], memory: None };
+                let made = ChunkedSegment {
+                    start_us: 0,
+                    duration_us: 0,
+                    chunks: vec![chunk],
+                    memory: None,
+                };
                 if sender.send(made).await.is_err() {
                     // the writer has failed, and reports that itself
                     break;
@@ -419,7 +465,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     /// The upload fails if a video has no video track, or an audio file no audio track. Other lost tracks are recorded.
-    async fn commit_or_reject(&self, conversion: &Conversion, sidecars: Vec<Track>) -> Result<(), AttemptError> {
+    async fn commit_or_reject(
+        &self,
+        conversion: &Conversion,
+        sidecars: Vec<Track>,
+    ) -> Result<(), AttemptError> {
         let (mut plan, Conversion { made, lost, .. }) = (conversion.media.clone(), conversion);
         let has_video = plan.tracks.iter().any(|track| track.track.kind == TrackKind::Video);
         let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
@@ -435,7 +485,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             }
             return self.commit(tracks, Some(plan.source), None).await;
         }
-        let why = |(track, why): &(TrackPlan, String)| format!("{} {}: {why}", track.track.kind.as_str(), track.codec);
+        let why = |(track, why): &(TrackPlan, String)| {
+            format!("{} {}: {why}", track.track.kind.as_str(), track.codec)
+        };
         let why = lost.iter().map(why).collect::<Vec<_>>().join("; ");
         if self.record.options.keep_original {
             self.commit(Vec::new(), Some(plan.source), Some(why)).await
@@ -456,7 +508,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     async fn reject(&self, failure: Failure) -> Result<(), AttemptError> {
-        let (upload, ballot, code) = (self.record.id, self.ballot(), failure.code.name().to_owned());
+        let (upload, ballot, code) =
+            (self.record.id, self.ballot(), failure.code.name().to_owned());
         let reason = text_of(&failure).chars().take(REASON_CHARS_MAX).collect();
         self.propose(Command::UploadFail { upload, ballot, code, reason }).await.map(drop)
     }

@@ -29,8 +29,9 @@ const INDEX_ENTRIES_MAX: usize = 256;
 /// Adds the fragment at `offset` to the index of its segment.
 pub(crate) fn index_fragment(index: &mut Vec<FragmentRef>, offset: usize, fragment: &Fragment) {
     let (time_us, start) = (fragment.start_us, fragment.start);
-    let is_useful =
-        index.last().is_none_or(|last| start > last.start || time_us.saturating_sub(last.time_us) >= INDEX_STEP_US_MIN);
+    let is_useful = index.last().is_none_or(|last| {
+        start > last.start || time_us.saturating_sub(last.time_us) >= INDEX_STEP_US_MIN
+    });
     if is_useful
         && index.len() < INDEX_ENTRIES_MAX
         && let Ok(offset) = u32::try_from(offset)
@@ -85,7 +86,8 @@ impl OpenSegment {
 
     fn wants_to_end(&self, at_us: u64) -> bool {
         // half a fragment too early is closer to the target than a whole one too late
-        let long_enough = at_us.saturating_sub(self.start_us) + 500_000 >= SEGMENT_SECONDS * 1_000_000;
+        let long_enough =
+            at_us.saturating_sub(self.start_us) + 500_000 >= SEGMENT_SECONDS * 1_000_000;
         long_enough || self.bytes.len() >= SEGMENT_BYTES_SOFT
     }
 }
@@ -107,7 +109,8 @@ impl Segmenter {
         index_fragment(&mut open.fragments, open.bytes.len(), fragment);
         open.bytes.extend_from_slice(&fragment.bytes);
         // frames are reordered across fragments, but the long duration of a still frame is not
-        open.end_us = open.end_us.min(fragment.end_us.saturating_add(REORDER_US_MAX)).max(fragment.end_us);
+        open.end_us =
+            open.end_us.min(fragment.end_us.saturating_add(REORDER_US_MAX)).max(fragment.end_us);
         open.moving_us += fragment.duration_us.min(MOVING_FRAGMENT_US_MAX);
         if open.moving_us > (SEGMENT_SECONDS + KEYFRAME_GAP_SECONDS_MAX) * 1_000_000 {
             return Err(SegmentError::NoKeyframe(open.moving_us));
@@ -152,7 +155,8 @@ mod tests {
         for s in [0, 2, 4, 6, 8] {
             assert_eq!(segmenter.push(&fragment(s, 2, true, 10)), Ok(None));
         }
-        let cut = segmenter.push(&fragment(10, 2, true, 10)).expect("cuttable").expect("ten seconds");
+        let cut =
+            segmenter.push(&fragment(10, 2, true, 10)).expect("cuttable").expect("ten seconds");
         assert_eq!((cut.start_us, cut.duration_us, cut.bytes.len()), (0, 10_000_000, 50));
         assert_eq!(segmenter.push(&fragment(12, 2, false, SEGMENT_BYTES_SOFT)), Ok(None));
         assert!(segmenter.push(&fragment(14, 2, true, 1)).expect("cuttable").is_some());
@@ -161,12 +165,18 @@ mod tests {
 
     #[test]
     fn a_stream_without_keyframes_cannot_be_cut() {
-        assert_eq!(Segmenter::default().push(&fragment(0, 2, false, 1)), Err(SegmentError::StartsInside));
+        assert_eq!(
+            Segmenter::default().push(&fragment(0, 2, false, 1)),
+            Err(SegmentError::StartsInside)
+        );
         let mut segmenter = Segmenter::default();
-        let all = (0..30).try_for_each(|i| segmenter.push(&fragment(2 * i, 2, i == 0, 1)).map(drop));
+        let all =
+            (0..30).try_for_each(|i| segmenter.push(&fragment(2 * i, 2, i == 0, 1)).map(drop));
         assert!(matches!(all, Err(SegmentError::NoKeyframe(_))));
         let mut segmenter = Segmenter::default();
-        let all = (0..5).try_for_each(|i| segmenter.push(&fragment(2 * i, 2, i == 0, SEGMENT_BYTES_SOFT)).map(drop));
+        let all = (0..5).try_for_each(|i| {
+            segmenter.push(&fragment(2 * i, 2, i == 0, SEGMENT_BYTES_SOFT)).map(drop)
+        });
         assert!(matches!(all, Err(SegmentError::TooLong(_))));
     }
 

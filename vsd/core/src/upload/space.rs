@@ -42,7 +42,8 @@ pub fn check_capacity(
     let (mut room_bytes, mut nodes) = (0, Vec::new());
     for node in layout.nodes.iter().filter(|node| node.desired_state == DesiredState::In) {
         let usage = usage.get(&node.id).copied();
-        let left = usage.map_or(u64::MAX, |usage| usage.available_bytes().saturating_add(SLACK_BYTES));
+        let left =
+            usage.map_or(u64::MAX, |usage| usage.available_bytes().saturating_add(SLACK_BYTES));
         // no node stores anything twice
         room_bytes += u128::from(left.min(original_bytes));
         nodes.extend(usage.map(|usage| (node.id, usage)));
@@ -66,7 +67,8 @@ impl From<InsufficientSpace> for Failure {
         let what = format!("not enough space in the cluster for {}", human_bytes(original_bytes));
         let mut failure = Self::new(ErrorCode::NoSpace, what).hint("vsctl node add HOST:PORT");
         failure.why = shortened(&nodes, |(node, usage)| {
-            let (left, total) = (human_bytes(usage.available_bytes()), human_bytes(usage.total_bytes));
+            let (left, total) =
+                (human_bytes(usage.available_bytes()), human_bytes(usage.total_bytes));
             format!("{node}: {left} free below its limit of {} % of {total}", usage.limit_percent())
         });
         failure

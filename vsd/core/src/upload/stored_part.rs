@@ -34,11 +34,16 @@ impl StoredPart {
                 format!("manifest part {no} of track {} is missing", track.name),
             ))
         })?;
-        let layouts =
-            node.layouts().for_reader(&view, head.placement_epoch)?.iter().map(|layout| (**layout).clone()).collect();
+        let layouts = node
+            .layouts()
+            .for_reader(&view, head.placement_epoch)?
+            .iter()
+            .map(|layout| (**layout).clone())
+            .collect();
         let nodes: Vec<_> = view.all_nodes()?.iter().map(|node| node.id).collect();
         let cluster = node.cluster_view();
-        let unavailable = nodes.iter().copied().filter(|node| cluster.target_state(*node).is_silent()).collect();
+        let unavailable =
+            nodes.iter().copied().filter(|node| cluster.target_state(*node).is_silent()).collect();
         Ok(Self { part, layouts, nodes, unavailable })
     }
 

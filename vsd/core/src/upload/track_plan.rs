@@ -115,10 +115,12 @@ fn left_out(why: &str) -> String {
 #[must_use]
 pub fn source_warnings(source: &SourceInfo) -> Vec<String> {
     let warning = |(at, SourceStream { kind, codec, note, .. }): (usize, &SourceStream)| {
-        let is_played = kind == "audio" || (kind == "video" && !POSTERS_COPIED.contains(&codec.as_str()));
+        let is_played =
+            kind == "audio" || (kind == "video" && !POSTERS_COPIED.contains(&codec.as_str()));
         match note.as_deref()? {
             DAMAGED => Some(DAMAGED.to_owned()),
-            note => (is_played && note.starts_with(LEFT_OUT)).then(|| format!("{kind} stream {at} is {note}")),
+            note => (is_played && note.starts_with(LEFT_OUT))
+                .then(|| format!("{kind} stream {at} is {note}")),
         }
     };
     source.streams.iter().enumerate().filter_map(warning).collect()
@@ -126,7 +128,8 @@ pub fn source_warnings(source: &SourceInfo) -> Vec<String> {
 
 /// A language code in lower case, if the text can be one.
 pub(crate) fn language_code(text: &str) -> Option<String> {
-    let is_code = (2..=16).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    let is_code = (2..=16).contains(&text.len())
+        && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
     (is_code && text != "und").then(|| text.to_ascii_lowercase())
 }
 
@@ -173,9 +176,11 @@ impl TrackPlan {
         match (self.track.kind, self.mode, self.hdr) {
             (TrackKind::Poster, ..) => Some("the poster".to_owned()),
             (_, ConversionMode::Copy | ConversionMode::CopyTrimmed, _) => None,
-            (.., Some(hdr)) => {
-                Some(format!("HDR ({}), tone-mapped and transcoded to {}", hdr.as_str(), self.track.codec))
-            }
+            (.., Some(hdr)) => Some(format!(
+                "HDR ({}), tone-mapped and transcoded to {}",
+                hdr.as_str(),
+                self.track.codec
+            )),
             (.., None) => Some(format!("transcoded to {}", self.track.codec)),
         }
     }
@@ -246,7 +251,8 @@ struct Disposition {
 /// # Errors
 /// When there is nothing to play.
 pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
-    let probe: Probe = serde_json::from_slice(probe_json).map_err(|error| MediaError::Unreadable(error.to_string()))?;
+    let probe: Probe = serde_json::from_slice(probe_json)
+        .map_err(|error| MediaError::Unreadable(error.to_string()))?;
     let mut source = SourceInfo {
         container: probe.format.format_name.chars().take(100).collect(),
         duration_us: duration_us(probe.format.duration.as_deref()),
@@ -255,7 +261,8 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     };
     let mut tracks: Vec<TrackPlan> = Vec::new();
     let mut remarks = Vec::new();
-    let has_film = probe.streams.iter().any(|stream| stream.codec_type == "video" && !stream.is_one_picture());
+    let has_film =
+        probe.streams.iter().any(|stream| stream.codec_type == "video" && !stream.is_one_picture());
     for stream in probe.streams.iter().take(STREAMS_MAX) {
         let mut seen = stream.describe();
         let count = |kind| tracks.iter().filter(|track| track.track.kind == kind).count();
@@ -265,14 +272,18 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
             }
             Ok((kind, mode)) => {
                 // AVI does not say when reordered frames are shown: only a decoder knows
-                let mode =
-                    if source.container == "avi" && stream.has_b_frames > 0 { ConversionMode::Transcode } else { mode };
+                let mode = if source.container == "avi" && stream.has_b_frames > 0 {
+                    ConversionMode::Transcode
+                } else {
+                    mode
+                };
                 let plan = stream.track_plan(kind, mode, count(kind));
                 seen.note = plan.note();
                 tracks.push(plan);
             }
             Err(why) => {
-                remarks.push(format!("stream {}: {} {}: {why}", stream.index, seen.kind, seen.codec));
+                remarks
+                    .push(format!("stream {}: {} {}: {why}", stream.index, seen.kind, seen.codec));
                 seen.note = Some(left_out(why));
             }
         }
@@ -281,24 +292,28 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
     if !tracks.iter().any(|track| track.track.kind.is_audio_or_video()) {
         return Err(MediaError::NothingPlayable(remarks));
     }
-    let has_both =
-        [TrackKind::Video, TrackKind::Audio].iter().all(|kind| tracks.iter().any(|plan| plan.track.kind == *kind));
+    let has_both = [TrackKind::Video, TrackKind::Audio]
+        .iter()
+        .all(|kind| tracks.iter().any(|plan| plan.track.kind == *kind));
     let keeps_gaps = has_both && DISCONTINUOUS.contains(&source.container.as_str());
     Ok(MediaPlan { source, tracks, announced_us: probe.announced_us(), keeps_gaps })
 }
 
 impl Probe {
     fn announced_us(&self) -> u64 {
-        let [start_us, end_us] =
-            [&self.format.start_time, &self.format.duration].map(|time| duration_us(time.as_deref()));
+        let [start_us, end_us] = [&self.format.start_time, &self.format.duration]
+            .map(|time| duration_us(time.as_deref()));
         match self.format.format_name.split(',').next() {
             Some("mov" | "matroska" | "mxf" | "flac") => end_us.saturating_sub(start_us),
             // some writers give its length, others its end
             Some("flv") => end_us.checked_sub(start_us).unwrap_or(end_us),
             // ffprobe shortens the duration to the length of the file, but not the number of frames
-            Some("avi") => {
-                self.streams.iter().find(|stream| stream.codec_type == "video").and_then(Stream::frames_us).unwrap_or(0)
-            }
+            Some("avi") => self
+                .streams
+                .iter()
+                .find(|stream| stream.codec_type == "video")
+                .and_then(Stream::frames_us)
+                .unwrap_or(0),
             _ => 0,
         }
     }
@@ -312,15 +327,21 @@ impl Stream {
     /// The duration of an AVI stream, which has a frame for each tick.
     fn frames_us(&self) -> Option<u64> {
         let (seconds, ticks) = fraction(&self.time_base)?;
-        let us =
-            self.nb_frames.parse::<u64>().ok()?.checked_mul(seconds)?.checked_mul(1_000_000)?.checked_div(ticks)?;
+        let us = self
+            .nb_frames
+            .parse::<u64>()
+            .ok()?
+            .checked_mul(seconds)?
+            .checked_mul(1_000_000)?
+            .checked_div(ticks)?;
         // a file that was written to a pipe has a placeholder
         (us as f64 <= DURATION_S_MAX * 1e6).then_some(us)
     }
 
     fn is_one_picture(&self) -> bool {
         let is_short = |end_s| {
-            let length_us = duration_us(Some(end_s)).saturating_sub(duration_us(self.start_time.as_deref()));
+            let length_us =
+                duration_us(Some(end_s)).saturating_sub(duration_us(self.start_time.as_deref()));
             // less than one and a half frames
             length_us * u64::from(fps_milli(&self.avg_frame_rate).max(1_000)) < 1_500_000_000
         };
@@ -333,21 +354,29 @@ impl Stream {
 
     /// Width and height after its rotation.
     fn size(&self) -> (u32, u32) {
-        let is_turned = self.side_data_list.iter().any(|data| (data.rotation.rem_euclid(180.0) - 90.0).abs() < 1.0);
+        let is_turned = self
+            .side_data_list
+            .iter()
+            .any(|data| (data.rotation.rem_euclid(180.0) - 90.0).abs() < 1.0);
         if is_turned { (self.height, self.width) } else { (self.width, self.height) }
     }
 
     /// What the stream becomes, or why it is ignored. `has_film`: the file has a video stream of several frames.
     fn classify(&self, has_film: bool) -> Result<(TrackKind, ConversionMode), &'static str> {
         let codec = self.codec_name.as_str();
-        let mode =
-            |copied: &[&str]| if copied.contains(&codec) { ConversionMode::Copy } else { ConversionMode::Transcode };
+        let mode = |copied: &[&str]| {
+            if copied.contains(&codec) { ConversionMode::Copy } else { ConversionMode::Transcode }
+        };
         match self.codec_type.as_str() {
             "video" if self.width == 0 || self.height == 0 || self.pix_fmt.is_none() => {
                 Err("unknown frame size or pixel format")
             }
-            "video" if self.width.max(self.height) > FRAME_SIDE_MAX => Err("the picture is too large"),
-            "video" if self.disposition.attached_pic != 0 || (has_film && self.is_one_picture()) => {
+            "video" if self.width.max(self.height) > FRAME_SIDE_MAX => {
+                Err("the picture is too large")
+            }
+            "video"
+                if self.disposition.attached_pic != 0 || (has_film && self.is_one_picture()) =>
+            {
                 Ok((TrackKind::Poster, mode(POSTERS_COPIED)))
             }
             "video" => Ok((TrackKind::Video, mode(VIDEO_COPIED))),
@@ -356,7 +385,9 @@ impl Stream {
             }
             "audio" if self.channels > CHANNELS_MAX => Err("too many channels"),
             "audio" => Ok((TrackKind::Audio, mode(AUDIO_COPIED))),
-            "subtitle" if SUBTITLES_TEXT.contains(&codec) => Ok((TrackKind::Subtitle, ConversionMode::Transcode)),
+            "subtitle" if SUBTITLES_TEXT.contains(&codec) => {
+                Ok((TrackKind::Subtitle, ConversionMode::Transcode))
+            }
             "subtitle" => Err("bitmap subtitles"),
             _ => Err("not a video, audio or subtitle stream"),
         }
@@ -403,11 +434,13 @@ impl Stream {
             channels: self.channels,
             ..Track::new(name, kind, &self.codec_name)
         };
-        let plan = TrackPlan { stream: self.index, mode, track, codec: self.codec_name.clone(), hdr };
+        let plan =
+            TrackPlan { stream: self.index, mode, track, codec: self.codec_name.clone(), hdr };
         match (kind, mode) {
             (TrackKind::Subtitle, _) => {
                 let mut plan = plan;
-                plan.track.transcoded_from = Some(self.codec_name.clone()).filter(|codec| codec != "webvtt");
+                plan.track.transcoded_from =
+                    Some(self.codec_name.clone()).filter(|codec| codec != "webvtt");
                 "webvtt".clone_into(&mut plan.track.codec);
                 plan
             }
@@ -419,7 +452,9 @@ impl Stream {
 
 #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "bounded just before")]
 fn duration_us(seconds: Option<&str>) -> u64 {
-    let seconds = seconds.and_then(|text| text.parse::<f64>().ok()).filter(|s| (0.0..=DURATION_S_MAX).contains(s));
+    let seconds = seconds
+        .and_then(|text| text.parse::<f64>().ok())
+        .filter(|s| (0.0..=DURATION_S_MAX).contains(s));
     (seconds.unwrap_or(0.0) * 1e6) as u64
 }
 
@@ -452,8 +487,11 @@ mod tests {
     #[test]
     fn streams_are_classified_by_the_media_rules() {
         let plan = plan_media(VIDEO_PROBE.as_bytes()).expect("playable");
-        let tracks: Vec<_> =
-            plan.tracks.iter().map(|t| (t.track.name.as_str(), t.stream, t.mode, t.track.codec.as_str())).collect();
+        let tracks: Vec<_> = plan
+            .tracks
+            .iter()
+            .map(|t| (t.track.name.as_str(), t.stream, t.mode, t.track.codec.as_str()))
+            .collect();
         assert_eq!(
             tracks,
             [
@@ -464,7 +502,10 @@ mod tests {
                 ("poster", 5, ConversionMode::Copy, "mjpeg")
             ]
         );
-        assert_eq!((plan.source.duration_us, plan.source.streams[0].fps_milli), (12_500_000, 29_970));
+        assert_eq!(
+            (plan.source.duration_us, plan.source.streams[0].fps_milli),
+            (12_500_000, 29_970)
+        );
         assert_eq!(plan.source.streams[2].language, None, "a hostile language is dropped");
         let noted = plan.source.streams.iter().filter(|stream| stream.note.is_some()).count();
         assert_eq!(noted, 5);
@@ -472,12 +513,16 @@ mod tests {
 
     #[test]
     fn a_file_with_nothing_to_play_is_rejected_with_the_reasons() {
-        for bad in ["{}", "", r#"{"streams":[{"index":0,"codec_type":"data","codec_name":"bin_data"}]}"#] {
+        for bad in
+            ["{}", "", r#"{"streams":[{"index":0,"codec_type":"data","codec_name":"bin_data"}]}"#]
+        {
             assert!(plan_media(bad.as_bytes()).is_err(), "{bad}");
         }
         let huge = r#"{"streams":[{"index":0,"codec_type":"video","codec_name":"h264",
             "width":65535,"height":65535,"pix_fmt":"a"}]}"#;
-        let Err(MediaError::NothingPlayable(why)) = plan_media(huge.as_bytes()) else { panic!("taken in") };
+        let Err(MediaError::NothingPlayable(why)) = plan_media(huge.as_bytes()) else {
+            panic!("taken in")
+        };
         assert_eq!(why, ["stream 0: video h264: the picture is too large"]);
     }
 

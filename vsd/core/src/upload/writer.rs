@@ -217,10 +217,19 @@ impl<W: TrackHost> TrackWriter<'_, W> {
                 if let Poll::Ready(Some((no, chunks, written))) = writing.poll_next_unpin(context) {
                     return Poll::Ready(WriterEvent::Written(no, chunks, written));
                 }
-                if takes_more { segments.poll_next_unpin(context).map(WriterEvent::Segment) } else { Poll::Pending }
+                if takes_more {
+                    segments.poll_next_unpin(context).map(WriterEvent::Segment)
+                } else {
+                    Poll::Pending
+                }
             });
             match next.await {
-                WriterEvent::Segment(Some(ChunkedSegment { start_us, duration_us, chunks, memory })) => {
+                WriterEvent::Segment(Some(ChunkedSegment {
+                    start_us,
+                    duration_us,
+                    chunks,
+                    memory,
+                })) => {
                     let memory = memory.map(Arc::new);
                     let groups = builder.push_segment(start_us, duration_us, chunks);
                     waiting.extend(groups.into_iter().map(|group| (group, memory.clone())));
@@ -260,10 +269,13 @@ impl<W: TrackHost> TrackWriter<'_, W> {
     ) -> (u64, usize, Result<StoredGroup, Failure>) {
         let (no, part, chunks) = (gathered.no, gathered.part, gathered.data.len());
         let (node, asset, scheme) = (self.host.node(), self.asset, self.scheme);
-        let Some((mut group, members)) = node.run_blocking(move || gathered.encode(asset, &track, scheme)).await else {
+        let Some((mut group, members)) =
+            node.run_blocking(move || gathered.encode(asset, &track, scheme)).await
+        else {
             return (no, chunks, Err(encoding_failed()));
         };
-        let stored = once.write_once(part, group.key, async || self.store(&group, &members).await).await;
+        let stored =
+            once.write_once(part, group.key, async || self.store(&group, &members).await).await;
         drop(memory);
         let written = stored.map(|misplaced| {
             let parity = group.members.split_off(group.data_count);
@@ -272,7 +284,11 @@ impl<W: TrackHost> TrackWriter<'_, W> {
         (no, chunks, written)
     }
 
-    async fn store(&self, group: &ChunkGroup, members: &[Bytes]) -> Result<Vec<MisplacedReplica>, Failure> {
+    async fn store(
+        &self,
+        group: &ChunkGroup,
+        members: &[Bytes],
+    ) -> Result<Vec<MisplacedReplica>, Failure> {
         let node = self.host.node();
         with_retries(node, || async {
             let ended = store_group(node, self.asset, group, members, &self.layout).await;
@@ -289,7 +305,12 @@ impl<W: TrackHost> TrackWriter<'_, W> {
 
     async fn commit(&self, track: &str, part: EncodedPart) -> Result<(), Failure> {
         self.committed.lock().unwrap_or_else(PoisonError::into_inner).insert(track.to_owned());
-        let put = Command::PartPut { asset: self.asset, version: self.version, ballot: self.ballot, part: part.bytes };
+        let put = Command::PartPut {
+            asset: self.asset,
+            version: self.version,
+            ballot: self.ballot,
+            part: part.bytes,
+        };
         let node = self.host.node();
         with_retries(node, || async {
             node.propose(put.clone()).await?.into_result()?;

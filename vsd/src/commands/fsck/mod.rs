@@ -31,8 +31,8 @@ use vsd_core::{
         table::{DirState, VideoRecord},
     },
     storage::{
-        self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing, fix, open_by_number,
-        superblock_numbers,
+        self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing,
+        fix, open_by_number, superblock_numbers,
     },
 };
 
@@ -93,8 +93,13 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     for (path, why) in &found.unusable {
         report.findings.push(Finding::new("unusable", path.display(), Severity::Attention, why));
     }
-    let meta = OfflineMeta::open(&root.join("meta")).map_err(|error| report.add_metadata_finding(error)).ok();
-    let faults = meta.as_ref().map(|meta| suspect_dirs(meta, identity.node, &found.dirs, &mut report)).transpose();
+    let meta = OfflineMeta::open(&root.join("meta"))
+        .map_err(|error| report.add_metadata_finding(error))
+        .ok();
+    let faults = meta
+        .as_ref()
+        .map(|meta| suspect_dirs(meta, identity.node, &found.dirs, &mut report))
+        .transpose();
     let faults = faults.unwrap_or_else(|error| {
         report.add_metadata_finding(error);
         None
@@ -121,14 +126,18 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
 /// Locks the node's data directory.
 fn lock(root: &Path, fix: bool) -> Result<Option<Flock<std::fs::File>>, Failure> {
     let lock = match fix {
-        true => data_dir::lock(root, &format!("vsd fsck, process {}", std::process::id())).map(Some),
+        true => {
+            data_dir::lock(root, &format!("vsd fsck, process {}", std::process::id())).map(Some)
+        }
         false => data_dir::lock_read_only(root),
     };
     lock.map_err(|failure| match failure.code {
         ErrorCode::Conflict => {
             // the file LOCK names the process
-            let process = failure.why.iter().find_map(|why| why.split("process ").nth(1)?.split(',').next());
-            let stop = process.map_or("systemctl stop vsd".to_owned(), |process| format!("kill {process}"));
+            let process =
+                failure.why.iter().find_map(|why| why.split("process ").nth(1)?.split(',').next());
+            let stop = process
+                .map_or("systemctl stop vsd".to_owned(), |process| format!("kill {process}"));
             failure.hint(format!("stop it first with `{stop}`; `vsd inspect` works while it runs"))
         }
         _ => failure,
@@ -145,7 +154,8 @@ fn suspect_dirs(
     let mut faults = HashMap::new();
     for known in meta.with_view(|view| view.dirs_of(node))? {
         if !dirs.iter().any(|dir| dir.key == known.key) {
-            let severity = if known.state == DirState::Missing { Severity::Note } else { Severity::Attention };
+            let severity =
+                if known.state == DirState::Missing { Severity::Note } else { Severity::Attention };
             let why = format!("last seen at {}, is not among the directories", known.path);
             report.findings.push(Finding::new("directory_missing", known.id, severity, why));
         }
@@ -172,7 +182,9 @@ impl Fsck<'_> {
     fn check_dir(&mut self, dir: &ChunkDir, fault: Option<&str>) {
         let may_fix = self.args.fix && self.knows_faults && (fault.is_none() || self.args.deep);
         let result = match may_fix {
-            false => self.scan(dir, self.args.deep, fault.is_some()).map(|checked| (Vec::new(), checked)),
+            false => {
+                self.scan(dir, self.args.deep, fault.is_some()).map(|checked| (Vec::new(), checked))
+            }
             true => self.scan_and_fix(dir, fault),
         };
         match result {
@@ -183,10 +195,9 @@ impl Fsck<'_> {
                     let why = format!("takes no writes since a sync failed: {reason}");
                     findings.push(Finding::new("failed_fsync", dir.id, Severity::Attention, why));
                 }
-                let issues = checked
-                    .flaws
-                    .iter()
-                    .filter(|issue| !findings.iter().any(|known| known.issue.as_ref() == Some(issue)));
+                let issues = checked.flaws.iter().filter(|issue| {
+                    !findings.iter().any(|known| known.issue.as_ref() == Some(issue))
+                });
                 let rest: Vec<_> = issues.map(|issue| Finding::from_issue(dir.id, issue)).collect();
                 findings.extend(rest);
                 self.report.dirs.push(DirReport::new(dir, &checked, &findings));
@@ -195,20 +206,39 @@ impl Fsck<'_> {
             }
             Err(error) => {
                 let why = format!("{} cannot be read: {error}", dir.path.display());
-                self.report.findings.push(Finding::new("unreadable", dir.id, Severity::Attention, why));
+                self.report.findings.push(Finding::new(
+                    "unreadable",
+                    dir.id,
+                    Severity::Attention,
+                    why,
+                ));
             }
         }
     }
 
-    fn scan(&self, dir: &ChunkDir, payloads: bool, failed_fsync: bool) -> std::io::Result<CheckReport> {
+    fn scan(
+        &self,
+        dir: &ChunkDir,
+        payloads: bool,
+        failed_fsync: bool,
+    ) -> std::io::Result<CheckReport> {
         let disk = ReadOnlyDisk::new(&dir.path);
         let mut progress = FsckProgress::new(dir, total_bytes(&disk)?, self.args.json);
-        let asked = CheckOptions { dir: dir.id, failed_fsync, reads_payloads: payloads, keys: self.keys.clone() };
+        let asked = CheckOptions {
+            dir: dir.id,
+            failed_fsync,
+            reads_payloads: payloads,
+            keys: self.keys.clone(),
+        };
         check(&disk, asked, &mut |bytes| progress.advance(bytes))
     }
 
     /// Scans, fixes what can be fixed, and scans again. Returns the findings of the first scan, and the second scan.
-    fn scan_and_fix(&self, dir: &ChunkDir, fault: Option<&str>) -> std::io::Result<(Vec<Finding>, CheckReport)> {
+    fn scan_and_fix(
+        &self,
+        dir: &ChunkDir,
+        fault: Option<&str>,
+    ) -> std::io::Result<(Vec<Finding>, CheckReport)> {
         let before = self.scan(dir, false, fault.is_some())?;
         let mut findings = Vec::new();
         let mut is_fixed = true;
@@ -243,8 +273,10 @@ impl Fsck<'_> {
 
     /// Checks the metadata, and in a cluster of one whether all chunks that it names are here.
     fn check_metadata(&mut self, meta: &OfflineMeta) {
-        let is_alone = meta.with_view(|view| view.nodes(None, 2)).is_ok_and(|nodes| nodes.len() == 1);
-        let damaged: HashSet<ChunkKey> = self.report.findings.iter().filter_map(|finding| finding.chunk).collect();
+        let is_alone =
+            meta.with_view(|view| view.nodes(None, 2)).is_ok_and(|nodes| nodes.len() == 1);
+        let damaged: HashSet<ChunkKey> =
+            self.report.findings.iter().filter_map(|finding| finding.chunk).collect();
         let (mut issues, mut needed, mut missing) = (Vec::new(), 0u64, Vec::new());
         let mut seen = HashSet::new();
         let checked = &self.checked;
@@ -277,14 +309,17 @@ impl Fsck<'_> {
                 Some(stored) => format!("is {stored} bytes long and should be {bytes}"),
             };
             let why = format!("chunk {} of {} {what}", key.hash, key.asset);
-            self.report
-                .findings
-                .push(Finding::new("chunk_missing", "metadata", Severity::Attention, why).with_chunk(key));
+            self.report.findings.push(
+                Finding::new("chunk_missing", "metadata", Severity::Attention, why).with_chunk(key),
+            );
         }
         let mut titles = HashMap::new();
         for finding in &mut self.report.findings {
             if let Some(key) = finding.chunk {
-                finding.needed_by = titles.entry(key.asset).or_insert_with(|| videos_using(meta, key.asset)).clone();
+                finding.needed_by = titles
+                    .entry(key.asset)
+                    .or_insert_with(|| videos_using(meta, key.asset))
+                    .clone();
             }
         }
         let (last, applied) = meta.indexes();
@@ -301,7 +336,12 @@ impl Fsck<'_> {
 
 /// The finding for a directory whose sync had failed. If all of it could be read and sealed, a marker lets it take writes
 /// again at the next start.
-fn failed_fsync_finding(dir: &ChunkDir, reason: &str, is_fixed: bool, after: &CheckReport) -> Finding {
+fn failed_fsync_finding(
+    dir: &ChunkDir,
+    reason: &str,
+    is_fixed: bool,
+    after: &CheckReport,
+) -> Finding {
     let still_faulty = |why: &str| {
         let why = format!("takes no writes since a sync failed ({reason}): {why}");
         Finding::new("failed_fsync", dir.id, Severity::Attention, why)
@@ -314,14 +354,20 @@ fn failed_fsync_finding(dir: &ChunkDir, reason: &str, is_fixed: bool, after: &Ch
     }
     match write_fsck_marker(dir) {
         Err(error) => still_faulty(&format!("cannot write fsck.toml: {error}")),
-        Ok(()) => Finding::new("failed_fsync", dir.id, Severity::Attention, format!("a sync had failed: {reason}"))
-            .fixed("read, synced and sealed; takes writes again once vsd starts"),
+        Ok(()) => Finding::new(
+            "failed_fsync",
+            dir.id,
+            Severity::Attention,
+            format!("a sync had failed: {reason}"),
+        )
+        .fixed("read, synced and sealed; takes writes again once vsd starts"),
     }
 }
 
 /// Titles and ids of videos with an asset.
 fn videos_using(meta: &OfflineMeta, asset: AssetId) -> Vec<String> {
-    let name = |video: VideoRecord| format!("{} ({})", sanitize(&video.title), &video.id.to_string()[..8]);
+    let name =
+        |video: VideoRecord| format!("{} ({})", sanitize(&video.title), &video.id.to_string()[..8]);
     let videos = meta.with_view(|view| view.videos_of(asset, VIDEOS_NAMED)).unwrap_or_default();
     videos.into_iter().map(name).collect()
 }
@@ -343,7 +389,13 @@ struct FsckProgress {
 
 impl FsckProgress {
     fn new(dir: &ChunkDir, total_bytes: u64, quiet: bool) -> Self {
-        Self { what: dir.path.display().to_string(), done_bytes: 0, total_bytes, known: Instant::now(), quiet }
+        Self {
+            what: dir.path.display().to_string(),
+            done_bytes: 0,
+            total_bytes,
+            known: Instant::now(),
+            quiet,
+        }
     }
 
     #[allow(clippy::print_stderr, reason = "progress")]
@@ -351,7 +403,12 @@ impl FsckProgress {
         self.done_bytes += bytes;
         if !self.quiet && self.known.elapsed() >= PROGRESS_EVERY {
             self.known = Instant::now();
-            eprintln!("checking {}: {} of {}", self.what, human_bytes(self.done_bytes), human_bytes(self.total_bytes));
+            eprintln!(
+                "checking {}: {} of {}",
+                self.what,
+                human_bytes(self.done_bytes),
+                human_bytes(self.total_bytes)
+            );
         }
     }
 }

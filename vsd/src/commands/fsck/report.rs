@@ -53,13 +53,24 @@ impl Finding {
         text: impl fmt::Display,
     ) -> Self {
         let (place, text) = (place.to_string(), text.to_string());
-        Self { kind, place, severity, text, issue: None, chunk: None, needed_by: Vec::new(), remedy: None }
+        Self {
+            kind,
+            place,
+            severity,
+            text,
+            issue: None,
+            chunk: None,
+            needed_by: Vec::new(),
+            remedy: None,
+        }
     }
 
     pub(crate) fn from_issue(dir: DirId, issue: &SuperblockIssue) -> Self {
         let severity = if issue.is_crash_leftover() { Severity::Note } else { Severity::Attention };
         let chunk = match issue {
-            SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined { chunk, .. }) => *chunk,
+            SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined { chunk, .. }) => {
+                *chunk
+            }
             _ => None,
         };
         Self { issue: Some(issue.clone()), chunk, ..Self::new(issue.kind(), dir, severity, issue) }
@@ -75,14 +86,23 @@ impl Finding {
 
     /// To be called when no chunk is missing: damage without a known chunk is then harmless.
     pub(crate) fn mark_harmless(&mut self) {
-        if let Some(SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined { chunk: None, .. })) = self.issue {
+        if let Some(SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined {
+            chunk: None,
+            ..
+        })) = self.issue
+        {
             self.severity = Severity::Note;
             self.text.push_str("; no chunk is missing");
         }
     }
 
     fn line(&self) -> String {
-        let mut line = format!("{:<9}  {}: {}", self.severity.as_str(), sanitize(&self.place), sanitize(&self.text));
+        let mut line = format!(
+            "{:<9}  {}: {}",
+            self.severity.as_str(),
+            sanitize(&self.place),
+            sanitize(&self.text)
+        );
         if !self.needed_by.is_empty() {
             line.push_str(&format!("; needed by {}", self.needed_by.join(", ")));
         }
@@ -94,9 +114,11 @@ impl Finding {
 
     fn row(&self) -> FindingRow<'_> {
         let range = match &self.issue {
-            Some(SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined { offset, bytes, .. })) => {
-                Some((*offset, *bytes))
-            }
+            Some(SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined {
+                offset,
+                bytes,
+                ..
+            })) => Some((*offset, *bytes)),
             _ => None,
         };
         FindingRow {
@@ -156,7 +178,10 @@ impl DirReport {
             chunks: checked.chunks,
             chunk_bytes: checked.chunk_bytes,
             tombstones: checked.tombstones,
-            findings: findings.iter().filter(|finding| finding.severity == Severity::Attention).count(),
+            findings: findings
+                .iter()
+                .filter(|finding| finding.severity == Severity::Attention)
+                .count(),
         }
     }
 }
@@ -183,7 +208,9 @@ impl MetaReport {
         );
         text.push_str(&match (self.chunks_named, self.chunks_missing) {
             (Some(named), Some(0)) => format!("all {named} chunks of live manifests are here"),
-            (Some(named), Some(missing)) => format!("{missing} of {named} chunks of live manifests are missing"),
+            (Some(named), Some(missing)) => {
+                format!("{missing} of {named} chunks of live manifests are missing")
+            }
             _ => "which chunks should be here is known only in a cluster of one".to_owned(),
         });
         text
@@ -287,13 +314,16 @@ impl Report {
         let again = |flags: &str| format!("`vsd fsck {flags} --data-dir {}`", self.data_dir);
         let mut hints = Vec::new();
         if has(&["withheld", "failed_fsync"]) && !(self.fix && self.deep) {
-            hints
-                .push(format!("{} reads every chunk, and lets the directory take writes again", again("--deep --fix")));
+            hints.push(format!(
+                "{} reads every chunk, and lets the directory take writes again",
+                again("--deep --fix")
+            ));
         } else if has(&["footer_damaged", "header_copy"]) && !self.fix {
             hints.push(format!("{} fixes what can be fixed safely", again("--fix")));
         }
         if has(&["quarantined", "chunk_missing", "header_lost"]) {
-            let alone = self.metadata.as_ref().is_some_and(|metadata| metadata.chunks_named.is_some());
+            let alone =
+                self.metadata.as_ref().is_some_and(|metadata| metadata.chunks_named.is_some());
             hints.push(match alone {
                 true => {
                     "this node has the only replica: upload the video again with `vsctl upload --on-duplicate new FILE`, \

@@ -81,7 +81,12 @@ fn fsck(root: &Path, deep: bool, fix: bool) -> Report {
 }
 
 fn kinds(report: &Report, severity: Severity) -> Vec<&'static str> {
-    report.findings.iter().filter(|finding| finding.severity == severity).map(|finding| finding.kind).collect()
+    report
+        .findings
+        .iter()
+        .filter(|finding| finding.severity == severity)
+        .map(|finding| finding.kind)
+        .collect()
 }
 
 #[tokio::test]
@@ -94,19 +99,31 @@ async fn a_directory_takes_writes_again_after_fsck_deep_fix() {
     let before = fs::read(&file).expect("a superblock");
     for (deep, fix) in [(false, false), (true, false), (false, true)] {
         let report = fsck(&root, deep, fix);
-        assert_eq!(kinds(&report, Severity::Attention), ["failed_fsync", "withheld"], "{}", report.text());
+        assert_eq!(
+            kinds(&report, Severity::Attention),
+            ["failed_fsync", "withheld"],
+            "{}",
+            report.text()
+        );
         assert!(report.hints()[0].contains("vsd fsck --deep --fix"));
-        assert!(fs::read(&file).expect("there") == before && !chunks.join("fsck.toml").exists(), "unchanged");
+        assert!(
+            fs::read(&file).expect("there") == before && !chunks.join("fsck.toml").exists(),
+            "unchanged"
+        );
     }
     let report = fsck(&root, true, true);
     assert!(!report.needs_attention(), "{}", report.text());
     assert!(kinds(&report, Severity::Fixed).contains(&"failed_fsync"), "{}", report.text());
 
     let cluster = ClusterId::from_random([7; 16]);
-    let held = DirOwner { cluster, node: NodeId(1), known: &[] }.claim(&chunks, false).expect("its own");
+    let held =
+        DirOwner { cluster, node: NodeId(1), known: &[] }.claim(&chunks, false).expect("its own");
     assert!(held.fault_cleared, "reported at the next start");
     let config = storage::EngineConfig::new(DirId(1), [3; 32]);
     let (engine, recovery) = Engine::open(RealDisk::new(&chunks, None), config).expect("opens");
     assert!(recovery.findings.is_empty(), "{:?}", recovery.findings);
-    assert!((1..=3).all(|name| engine.reader().get(&chunk(name).key()).is_ok()), "nothing was lost");
+    assert!(
+        (1..=3).all(|name| engine.reader().get(&chunk(name).key()).is_ok()),
+        "nothing was lost"
+    );
 }

@@ -36,7 +36,10 @@ pub(super) fn asset_url(name: &str) -> String {
 }
 
 pub(crate) async fn asset(InPath([version, file]): InPath<[String; 2]>) -> Reply {
-    let (_, kind, text) = ASSETS.into_iter().find(|(name, ..)| *name == file).ok_or_else(|| not_found("such file"))?;
+    let (_, kind, text) = ASSETS
+        .into_iter()
+        .find(|(name, ..)| *name == file)
+        .ok_or_else(|| not_found("such file"))?;
     // the page may be of a node with another release
     let caching = if version == *ASSETS_VERSION { CACHE_FOR_EVER } else { "no-store" };
     Ok(typed(kind, ([(header::CACHE_CONTROL, caching)], text)))
@@ -56,7 +59,8 @@ pub(super) struct Frame<'a> {
 impl Frame<'_> {
     pub(super) fn around(&self, content: Markup) -> Response {
         let request = this_request();
-        let (caller, session) = (&request.caller, request.caller.holder().filter(|_| request.link.is_none()));
+        let (caller, session) =
+            (&request.caller, request.caller.holder().filter(|_| request.link.is_none()));
         let pages = [
             ("Library", "/", Scope::Read),
             ("Upload", "/upload", Scope::Upload),
@@ -95,7 +99,10 @@ impl Frame<'_> {
                 }
             }
         };
-        ([(header::CONTENT_SECURITY_POLICY, format!("{POLICY} {}", self.gateways).trim_end())], Html(page.0))
+        (
+            [(header::CONTENT_SECURITY_POLICY, format!("{POLICY} {}", self.gateways).trim_end())],
+            Html(page.0),
+        )
             .into_response()
     }
 }
@@ -104,11 +111,16 @@ pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response 
     let wants_page = wants_page(request.headers());
     let asked = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
     let response = next.run(request).await;
-    let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else { return response };
+    let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else {
+        return response;
+    };
     let is_link = this_request().link.is_some();
     if failure.code == ErrorCode::Unauthenticated && !is_link {
-        return Redirect::to(&format!("/login?{}", serde_urlencoded::to_string([("next", asked)]).unwrap_or_default()))
-            .into_response();
+        return Redirect::to(&format!(
+            "/login?{}",
+            serde_urlencoded::to_string([("next", asked)]).unwrap_or_default()
+        ))
+        .into_response();
     }
     let content = html! {
         .empty {
@@ -121,7 +133,8 @@ pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response 
     (
         *status,
         axum::Extension(failure.code),
-        Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }.around(content),
+        Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }
+            .around(content),
     )
         .into_response()
 }

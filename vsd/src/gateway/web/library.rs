@@ -21,7 +21,8 @@ use crate::{
 };
 
 const PAGE_VIDEOS: u32 = 48;
-const TABS: [(&str, &str); 4] = [("Newest", ""), ("Popular", "popular"), ("A to Z", "title"), ("Trash", "trash")];
+const TABS: [(&str, &str); 4] =
+    [("Newest", ""), ("Popular", "popular"), ("A to Z", "title"), ("Trash", "trash")];
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(default)]
@@ -41,13 +42,23 @@ impl Shown {
 
 pub(crate) async fn page(State(gateway): Shared, Params(shown): Params<Shown>) -> Reply {
     let is_trash = shown.tab == "trash";
-    let (filter, sort) =
-        if is_trash { ("status=trashed".to_owned(), String::new()) } else { (String::new(), shown.tab.clone()) };
-    let params = ListParams { q: shown.q.clone(), filter, sort, limit: PAGE_VIDEOS, page_token: shown.page.clone() };
+    let (filter, sort) = if is_trash {
+        ("status=trashed".to_owned(), String::new())
+    } else {
+        (String::new(), shown.tab.clone())
+    };
+    let params = ListParams {
+        q: shown.q.clone(),
+        filter,
+        sort,
+        limit: PAGE_VIDEOS,
+        page_token: shown.page.clone(),
+    };
     gateway.catch_up().await;
     let listed = gateway.list(&params, Consistency::Stale).await?;
     let tab_url = |tab: &str| Shown { q: shown.q.clone(), tab: tab.to_owned(), page: None }.url();
-    let next_url = listed.next.map(|next| Shown { page: Some(next.to_text()), ..shown.clone() }.url());
+    let next_url =
+        listed.next.map(|next| Shown { page: Some(next.to_text()), ..shown.clone() }.url());
     let content = html! {
         .heading {
             h1 { @if shown.q.is_empty() { "Library" } @else { "Videos with “" (shown.q) "”" } }
@@ -69,8 +80,10 @@ pub(crate) async fn page(State(gateway): Shared, Params(shown): Params<Shown>) -
 }
 
 fn card(video: &Value) -> Markup {
-    let [id, title, status] = ["id", "title", "status"].map(|key| video[key].as_str().unwrap_or_default());
-    let age = Duration::from_millis(wall_ms().saturating_sub(time_ms(video, "created_at").unwrap_or(0)));
+    let [id, title, status] =
+        ["id", "title", "status"].map(|key| video[key].as_str().unwrap_or_default());
+    let age =
+        Duration::from_millis(wall_ms().saturating_sub(time_ms(video, "created_at").unwrap_or(0)));
     html! {
         li {
             a href={ "/watch/" (id) } {

@@ -39,7 +39,8 @@ pub(crate) fn cookie_name(is_encrypted: bool) -> &'static str {
 fn with_cookie(value: &str, lifetime_s: u64, to: &str) -> Response {
     let is_encrypted = this_request().is_encrypted;
     let (name, secure) = (cookie_name(is_encrypted), if is_encrypted { "; Secure" } else { "" });
-    let cookie = format!("{name}={value}; Path=/; Max-Age={lifetime_s}; HttpOnly; SameSite=Lax{secure}");
+    let cookie =
+        format!("{name}={value}; Path=/; Max-Age={lifetime_s}; HttpOnly; SameSite=Lax{secure}");
     ([(header::SET_COOKIE, cookie)], Redirect::to(to)).into_response()
 }
 
@@ -67,20 +68,27 @@ pub(crate) async fn page(Params(form): Params<Form>) -> Response {
 
 pub(crate) async fn login(State(gateway): Shared, body: Body) -> Reply {
     let body = axum::body::to_bytes(body, FORM_BYTES_MAX).await.map_err(invalid)?;
-    let (form, secret): (Form, _) = (serde_urlencoded::from_bytes(&body).map_err(invalid)?, Secret(rand::random()));
+    let (form, secret): (Form, _) =
+        (serde_urlencoded::from_bytes(&body).map_err(invalid)?, Secret(rand::random()));
     if let Err(failure) = gateway
         .passwords
         .login(&gateway.services.meta, &form.name, form.password.clone(), secret.hash(), "browser")
         .await
     {
         let Problem(status, failure) = failure.into();
-        return Ok((status, axum::Extension(failure.code), show(&form, Some(&failure))).into_response());
+        return Ok(
+            (status, axum::Extension(failure.code), show(&form, Some(&failure))).into_response()
+        );
     }
     // browsers take `//host` and `/\host` for another site
     let is_here = form.next.starts_with('/')
         && !form.next.starts_with("//")
         && form.next.chars().all(|c| c.is_ascii_graphic() && c != '\\');
-    Ok(with_cookie(&secret.reveal(), SESSION_LIFETIME.as_secs(), if is_here { &form.next } else { "/" }))
+    Ok(with_cookie(
+        &secret.reveal(),
+        SESSION_LIFETIME.as_secs(),
+        if is_here { &form.next } else { "/" },
+    ))
 }
 
 pub(crate) async fn logout(State(gateway): Shared) -> Reply {

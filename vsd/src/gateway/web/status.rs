@@ -10,24 +10,35 @@ use super::frame::Frame;
 use crate::gateway::{http::Reply, state::Shared};
 
 pub(crate) async fn page(State(gateway): Shared) -> Reply {
-    let (status, repair, jobs) =
-        tokio::join!(gateway.services.build_status(Consistency::Stale), gateway.repair(), gateway.open_jobs());
+    let (status, repair, jobs) = tokio::join!(
+        gateway.services.build_status(Consistency::Stale),
+        gateway.repair(),
+        gateway.open_jobs()
+    );
     let (status, cluster) = (status?, gateway.services.meta.cluster_state());
     let tile = |name: &str, figure: String, detail: String| {
         html! { .panel { p.muted { (name) } strong { (figure) } p.muted { (detail) } } }
     };
-    let videos =
-        status.videos_by_status.iter().filter(|(status, _)| *status != "trashed").map(|(_, count)| count).sum::<u64>();
-    let leader = cluster.leader.map_or("No leader".to_owned(), |leader| format!("{} leads", node_name(leader)));
-    let (chunks, repairing) =
-        repair.as_ref().map_or(("Unknown".to_owned(), "the leader does not answer".to_owned()), |repair| {
+    let videos = status
+        .videos_by_status
+        .iter()
+        .filter(|(status, _)| *status != "trashed")
+        .map(|(_, count)| count)
+        .sum::<u64>();
+    let leader = cluster
+        .leader
+        .map_or("No leader".to_owned(), |leader| format!("{} leads", node_name(leader)));
+    let (chunks, repairing) = repair.as_ref().map_or(
+        ("Unknown".to_owned(), "the leader does not answer".to_owned()),
+        |repair| {
             let figure = match (repair.chunks_missing, repair.chunks_degraded) {
                 (0, 0) => "Healthy".to_owned(),
                 (0, degraded) => format!("{degraded} degraded"),
                 (missing, _) => format!("{missing} missing"),
             };
             (figure, format!("repair is {}", repair.state))
-        });
+        },
+    );
     let content = html! {
         h1 { "Status" }
         p #trouble.note role="alert" hidden { "This node does not answer. The figures are old." }

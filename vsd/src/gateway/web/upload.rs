@@ -25,11 +25,14 @@ pub(crate) async fn page(State(gateway): Shared, Params(Posted { id }): Params<P
     if let Some(id) = id {
         let session = gateway.find_upload(&id).await?.session;
         return match (session.state(), session.failure) {
-            (SessionState::Ready, _) => Ok(Redirect::to(&format!("/watch/{}", session.video)).into_response()),
-            (state, Some(failure)) if state > SessionState::Ready => Err(failure_from_wire(failure).into()),
+            (SessionState::Ready, _) => {
+                Ok(Redirect::to(&format!("/watch/{}", session.video)).into_response())
+            }
+            (state, Some(failure)) if state > SessionState::Ready => {
+                Err(failure_from_wire(failure).into())
+            }
             (state, _) => {
-                let content =
-                    html! { h1 { (session.title) } p.note.sentence data-reload { (session_state_name(state)) } };
+                let content = html! { h1 { (session.title) } p.note.sentence data-reload { (session_state_name(state)) } };
                 Ok(Frame { title: "Upload", is_live: true, ..Frame::default() }.around(content))
             }
         };

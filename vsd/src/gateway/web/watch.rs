@@ -37,9 +37,15 @@ const OTHER_GATEWAYS_MAX: usize = 8;
 pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
     let state = gateway.catch_up().await;
     let (video, detail) = gateway.detail(id, Consistency::Stale).await?;
-    let (may_change, is_link) = (find_own_video(&state.view(), &video.id).is_ok(), this_request().link.is_some());
-    let media = if video.status() == VideoStatus::Ready { Some(gateway.open(state, &video.id).await?) } else { None };
-    let (presentation, gateways) = (media.as_ref().map(|media| media.playable()), other_gateways(&gateway));
+    let (may_change, is_link) =
+        (find_own_video(&state.view(), &video.id).is_ok(), this_request().link.is_some());
+    let media = if video.status() == VideoStatus::Ready {
+        Some(gateway.open(state, &video.id).await?)
+    } else {
+        None
+    };
+    let (presentation, gateways) =
+        (media.as_ref().map(|media| media.playable()), other_gateways(&gateway));
     let is_trashed = video.status() == VideoStatus::Trashed;
     let content = html! {
         article.film {
@@ -78,7 +84,8 @@ fn other_gateways(gateway: &Gateway) -> String {
     }
     let mut state = gateway.services.meta.cluster_state();
     state.nodes.retain(|node| {
-        node.id != gateway.services.node.0 && node.addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c))
+        node.id != gateway.services.node.0
+            && node.addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c))
     });
     let addrs = addrs_with_role(&state, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
     addrs.map(|addr| format!("http://{addr}")).collect::<Vec<_>>().join(" ")
@@ -174,11 +181,16 @@ struct Change {
 
 pub(crate) async fn change(State(gateway): Shared, InPath(video): InPath, body: Body) -> Reply {
     let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
-    let Change { action, title, description, revision } = serde_urlencoded::from_bytes(&body).map_err(invalid)?;
+    let Change { action, title, description, revision } =
+        serde_urlencoded::from_bytes(&body).map_err(invalid)?;
     let description = description.map(|text| text.replace("\r\n", "\n"));
     let changed = match action.as_str() {
-        "trash" => gateway.services.trash_video(Request::new(v1::VideoRef { video, dry_run: false })),
-        "restore" => gateway.services.restore_video(Request::new(v1::VideoRef { video, dry_run: false })),
+        "trash" => {
+            gateway.services.trash_video(Request::new(v1::VideoRef { video, dry_run: false }))
+        }
+        "restore" => {
+            gateway.services.restore_video(Request::new(v1::VideoRef { video, dry_run: false }))
+        }
         "save" => gateway.services.edit_video(Request::new(v1::EditVideoRequest {
             video,
             title,

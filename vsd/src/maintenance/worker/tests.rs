@@ -14,7 +14,9 @@ use vs_core::{
     id::{AssetId, DirId},
 };
 use vsd_core::{
-    maintenance::{BURST_BYTES, COMPACTION_BATCH_BYTES, CompactionConfig, RunState, ScrubConfig, ScrubReport},
+    maintenance::{
+        BURST_BYTES, COMPACTION_BATCH_BYTES, CompactionConfig, RunState, ScrubConfig, ScrubReport,
+    },
     storage::{EngineConfig, Put, VerifiedChunk},
 };
 
@@ -66,12 +68,17 @@ fn bytes(nth: usize, length: usize) -> Bytes {
 fn put(dir: &Directory<RealDisk>, bytes: Bytes) -> (ChunkKey, WriteOutcome) {
     let chunk = VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("a chunk");
     let key = ChunkKey { hash: chunk.hash(), asset: AssetId(1) };
-    let outcome = block_on(dir.write(WriteOp::from(Put { asset: key.asset, chunk }))).expect("stored");
+    let outcome =
+        block_on(dir.write(WriteOp::from(Put { asset: key.asset, chunk }))).expect("stored");
     (key, outcome)
 }
 
 /// Puts concurrently, so that the writes share fsyncs.
-fn put_all(dir: &Directory<RealDisk>, which: std::ops::Range<usize>, length: usize) -> Vec<ChunkKey> {
+fn put_all(
+    dir: &Directory<RealDisk>,
+    which: std::ops::Range<usize>,
+    length: usize,
+) -> Vec<ChunkKey> {
     let chunks = which.map(|nth| {
         let bytes = bytes(nth, length);
         VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("a chunk")
@@ -97,7 +104,12 @@ fn wait_until(what: &str, condition: impl Fn() -> bool) {
 }
 
 fn last_pass(worker: &MaintenanceWorker, began_after_ms: u64) -> ScrubReport {
-    let ended = || worker.scrub_status().last.filter(|last| last.is_complete && last.began_at_ms >= began_after_ms);
+    let ended = || {
+        worker
+            .scrub_status()
+            .last
+            .filter(|last| last.is_complete && last.began_at_ms >= began_after_ms)
+    };
     wait_until("a pass to end", || ended().is_some());
     ended().expect("a complete pass")
 }
@@ -133,7 +145,11 @@ fn scrub_remembers_damage_until_a_put_repairs_it() {
     assert_eq!(full_pass(&worker).damaged, 1);
     assert_eq!(full_pass(&worker).damaged, 1);
     assert_eq!(dirs[0].reader().damaged(None, 10), [keys[7]]);
-    assert_eq!((worker.counts().scrub_passes, worker.counts().scrub_damaged), (4, 2), "including the scheduled pass");
+    assert_eq!(
+        (worker.counts().scrub_passes, worker.counts().scrub_damaged),
+        (4, 2),
+        "including the scheduled pass"
+    );
     drop((worker, dirs));
 
     let dirs = open(scratch.path());
@@ -156,7 +172,8 @@ impl DiskFaults for Unreadable {
 
 #[test]
 fn unreadable_chunks_recover_with_the_disk_but_corrupt_ones_stay_damaged() {
-    let (scratch, disk) = (tempfile::tempdir().expect("a scratch directory"), Arc::new(Unreadable::default()));
+    let (scratch, disk) =
+        (tempfile::tempdir().expect("a scratch directory"), Arc::new(Unreadable::default()));
     let dirs = open_on(open_faulty(scratch.path(), None, disk.clone()), scratch.path());
     let keys = put_all(&dirs[0], 0..10, CHUNK_BYTES);
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
@@ -177,11 +194,18 @@ fn a_paused_scrub_resumes_after_a_restart() {
     let dirs = open(scratch.path());
     put_all(&dirs[0], 0..400, CHUNK_BYTES);
     let worker = start_worker(&dirs, config_with_scrub_rate(SLOW));
-    let done = |worker: &MaintenanceWorker| worker.scrub_status().pass.map_or(0, |pass| pass.chunks);
+    let done =
+        |worker: &MaintenanceWorker| worker.scrub_status().pass.map_or(0, |pass| pass.chunks);
     wait_until("some chunks", || done(&worker) >= 10);
-    assert!(worker.control_scrub(MaintenanceAction::Pause) && !worker.control_scrub(MaintenanceAction::Pause));
+    assert!(
+        worker.control_scrub(MaintenanceAction::Pause)
+            && !worker.control_scrub(MaintenanceAction::Pause)
+    );
     let (status, paused_at) = (worker.scrub_status(), done(&worker));
-    assert!(status.state == RunState::Paused && status.eta.is_none() && status.next_in.is_none(), "{status:?}");
+    assert!(
+        status.state == RunState::Paused && status.eta.is_none() && status.next_in.is_none(),
+        "{status:?}"
+    );
     assert!(paused_at < 400 && status.chunks_total == 400, "{status:?}");
     drop((worker, dirs));
 
@@ -190,7 +214,10 @@ fn a_paused_scrub_resumes_after_a_restart() {
     let status = worker.scrub_status();
     let restored = done(&worker);
     // the chunk in flight at the pause may have been counted
-    assert!(status.state == RunState::Paused && (paused_at..=paused_at + 1).contains(&restored), "{status:?}");
+    assert!(
+        status.state == RunState::Paused && (paused_at..=paused_at + 1).contains(&restored),
+        "{status:?}"
+    );
     let began = status.pass.map(|pass| pass.began_at_ms);
     assert!(worker.control_scrub(MaintenanceAction::Resume));
     wait_until("the scrub to resume", || done(&worker) > restored);
@@ -213,19 +240,26 @@ fn automatic_compaction_keeps_live_chunks() {
     let dirs = open(scratch.path());
     let (small, count) = (3_000, 1_200);
     let keys = put_all(&dirs[0], 0..count, small);
-    delete_all(&dirs[0], keys.iter().enumerate().filter(|(nth, _)| nth % 4 != 0).map(|(_, key)| key));
-    let allocated = || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
+    delete_all(
+        &dirs[0],
+        keys.iter().enumerate().filter(|(nth, _)| nth % 4 != 0).map(|(_, key)| key),
+    );
+    let allocated =
+        || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
     let before = allocated();
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     // concurrent PUTs
     let more: Vec<_> = (count..count + 50).map(|nth| put(&dirs[0], bytes(nth, small)).0).collect();
-    wait_until("a run to end", || worker.compaction_status().last.is_some_and(|last| last.is_complete));
+    wait_until("a run to end", || {
+        worker.compaction_status().last.is_some_and(|last| last.is_complete)
+    });
     let status = worker.compaction_status();
     let last = status.last.expect("a run");
     assert!(last.superblocks > 0 && last.moved_bytes > 0 && last.freed_bytes > 0, "{last:?}");
     assert!((status.state, status.blocked_by, status.superblock) == (RunState::Idle, None, None));
     assert!(allocated() < before, "{before} bytes before, {} now", allocated());
-    let kept = keys.iter().enumerate().filter(|(nth, _)| nth % 4 == 0).map(|(_, key)| key).chain(&more);
+    let kept =
+        keys.iter().enumerate().filter(|(nth, _)| nth % 4 == 0).map(|(_, key)| key).chain(&more);
     for key in kept {
         dirs[0].reader().check(key).expect("the live chunk is intact");
     }
@@ -240,22 +274,35 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
     let dirs = open(scratch.path());
     let keys = put_all(&dirs[0], 0..400, 3_000);
     let number = dirs[0].reader().locate(&keys[0]).expect("stored").superblock;
-    let (garbage, kept): (Vec<_>, Vec<_>) = keys
-        .iter()
-        .enumerate()
-        .partition(|(nth, key)| *nth != 5 && dirs[0].reader().locate(key).is_some_and(|at| at.superblock == number));
+    let (garbage, kept): (Vec<_>, Vec<_>) = keys.iter().enumerate().partition(|(nth, key)| {
+        *nth != 5 && dirs[0].reader().locate(key).is_some_and(|at| at.superblock == number)
+    });
     assert!(!kept.is_empty());
     flip(scratch.path(), &dirs[0], &keys[5]);
     delete_all(&dirs[0], garbage.into_iter().map(|(_, key)| key));
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     let exists = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
-    wait_until("the superblock to be blocked", || worker.compaction_status().blocked_superblocks == [(number, 1)]);
+    wait_until("the superblock to be blocked", || {
+        worker.compaction_status().blocked_superblocks == [(number, 1)]
+    });
     // The run that found it blocked ends a moment later, and no other can be started before.
     wait_until("the run to end", || worker.compaction_status().state != RunState::Running);
     assert!(exists() && dirs[0].reader().damaged(None, 10) == [keys[5]]);
-    assert!(worker.plan_compaction(None).expect("a plan").iter().all(|planned| planned.superblock != number));
+    assert!(
+        worker
+            .plan_compaction(None)
+            .expect("a plan")
+            .iter()
+            .all(|planned| planned.superblock != number)
+    );
     assert_eq!(put(&dirs[0], bytes(5, 3_000)).1, WriteOutcome::Created);
-    assert!(worker.plan_compaction(None).expect("a plan").iter().any(|planned| planned.superblock == number));
+    assert!(
+        worker
+            .plan_compaction(None)
+            .expect("a plan")
+            .iter()
+            .any(|planned| planned.superblock == number)
+    );
     assert!(worker.control_compaction(MaintenanceAction::Start, None));
     wait_until("the superblock to be removed", || !exists());
     dirs[0].reader().check(&keys[5]).expect("intact");
@@ -270,7 +317,10 @@ fn stopped_and_paused_compaction_does_nothing() {
     let keys = put_all(&dirs[0], 0..800, 3_000);
     delete_all(&dirs[0], &keys[..600]);
     let planned = worker.plan_compaction(None).expect("a plan");
-    assert!(!planned.is_empty() && planned.iter().all(|planned| planned.free_bytes > 0), "{planned:?}");
+    assert!(
+        !planned.is_empty() && planned.iter().all(|planned| planned.free_bytes > 0),
+        "{planned:?}"
+    );
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
     drop(worker);
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
@@ -280,6 +330,8 @@ fn stopped_and_paused_compaction_does_nothing() {
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
     assert!(worker.control_compaction(MaintenanceAction::Start, Some(5)));
-    wait_until("a run to end", || worker.compaction_status().last.is_some_and(|last| last.is_complete));
+    wait_until("a run to end", || {
+        worker.compaction_status().last.is_some_and(|last| last.is_complete)
+    });
     assert!(dirs[0].reader().stats().retired_superblocks > 0);
 }

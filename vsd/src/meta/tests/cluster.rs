@@ -38,7 +38,14 @@ impl Member {
         options.addr.clone_from(&addr);
         let meta = Meta::open(options).await.expect("sound");
         let served = serve(listener, &meta);
-        Self { dir, node: NodeId(1), addr, incarnation: 0, seeds: Vec::new(), running: Some((meta, served)) }
+        Self {
+            dir,
+            node: NodeId(1),
+            addr,
+            incarnation: 0,
+            seeds: Vec::new(),
+            running: Some((meta, served)),
+        }
     }
 
     /// Joins a new node.
@@ -53,14 +60,20 @@ impl Member {
             version: "0.1.0".to_owned(),
             ..JoinRequest::default()
         };
-        let join_call =
-            call_addr(&first.addr, None, None, Duration::from_secs(10), request, |mut to, request| async move {
-                to.join(request).await
-            });
+        let join_call = call_addr(
+            &first.addr,
+            None,
+            None,
+            Duration::from_secs(10),
+            request,
+            |mut to, request| async move { to.join(request).await },
+        );
         let answer = join_call.await.expect("admitted");
-        let seeds = answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
+        let seeds =
+            answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
         let dir = tempfile::tempdir().expect("a folder");
-        let mut member = Self { dir, node: NodeId(answer.node), addr, incarnation: 0, seeds, running: None };
+        let mut member =
+            Self { dir, node: NodeId(answer.node), addr, incarnation: 0, seeds, running: None };
         member.run(listener).await;
         member
     }
@@ -108,7 +121,9 @@ pub(crate) async fn start_three() -> Vec<Member> {
         members.push(Member::join(&members[0]).await);
     }
     wait_until("three nodes vote", || {
-        members.iter().all(|member| metrics(member.meta()).membership_config.membership().voter_ids().count() == 3)
+        members.iter().all(|member| {
+            metrics(member.meta()).membership_config.membership().voter_ids().count() == 3
+        })
     })
     .await;
     members
@@ -129,7 +144,11 @@ pub(crate) async fn propose_with_retry(meta: &Meta, command: Command) -> Respons
     loop {
         match meta.propose(command.clone()).await {
             Ok(response) => return response.into_result().expect("accepted"),
-            Err(error) => assert!(started.elapsed() < Duration::from_secs(30), "{error:?} {:?}", metrics(meta)),
+            Err(error) => assert!(
+                started.elapsed() < Duration::from_secs(30),
+                "{error:?} {:?}",
+                metrics(meta)
+            ),
         }
     }
 }
@@ -151,7 +170,12 @@ async fn any_node_serves_reads_and_writes() {
         propose_accepted(member.meta(), upload_begin(n)).await;
         for reader in &members {
             let state = reader.meta().read().await.expect("readable");
-            assert!(state.view().upload(upload_id(n)).expect("readable").is_some(), "{} at {}", n, reader.node);
+            assert!(
+                state.view().upload(upload_id(n)).expect("readable").is_some(),
+                "{} at {}",
+                n,
+                reader.node
+            );
         }
     }
     // the leader dies, twice
@@ -177,7 +201,8 @@ async fn any_node_serves_reads_and_writes() {
 async fn leadership_transfer_needs_no_election_timeout() {
     let members = start_three().await;
     for to in [2, 3, 1] {
-        let (_, new_leader) = members[0].meta().transfer_leadership(Some(NodeId(to))).await.expect("transferred");
+        let (_, new_leader) =
+            members[0].meta().transfer_leadership(Some(NodeId(to))).await.expect("transferred");
         assert_eq!(new_leader, NodeId(to));
         propose_accepted(members[0].meta(), upload_begin(to)).await;
         assert_eq!(metrics(members[0].meta()).current_leader, Some(to));
@@ -200,7 +225,12 @@ async fn a_new_leader_judges_nobody_by_what_it_saw_as_a_follower() {
         meta.transfer_leadership(Some(member.node)).await.expect("transferred");
         wait_until("it leads", || meta.leader_term().is_some()).await;
 
-        assert_eq!(meta.inner.monitor.liveness(silent), (NodeState::Up, 0), "as {} sees it", member.node);
+        assert_eq!(
+            meta.inner.monitor.liveness(silent),
+            (NodeState::Up, 0),
+            "as {} sees it",
+            member.node
+        );
     }
 }
 
@@ -218,7 +248,10 @@ async fn calls_fail_without_a_quorum_and_recover_with_it() {
         assert!(matches!(members[0].meta().read().await, Err(MetaError::NoQuorum(_))));
     }
     let stale = members[0].meta().stale();
-    assert!(stale.state.view().upload(upload_id(1)).expect("readable").is_some() && stale.age_ms > 1_000);
+    assert!(
+        stale.state.view().upload(upload_id(1)).expect("readable").is_some()
+            && stale.age_ms > 1_000
+    );
     members[1].start().await;
     propose_with_retry(members[0].meta(), upload_begin(3)).await;
 }
@@ -232,10 +265,20 @@ async fn a_new_node_at_an_old_address_refuses_calls_for_the_old_one() {
     let gone = members.remove(2);
     let listener = TcpListener::bind(&addr).await.expect("the same port");
     let dir = tempfile::tempdir().expect("a folder");
-    let mut new = Member { dir, node: NodeId(9), addr, seeds: gone.seeds.clone(), incarnation: 0, running: None };
+    let mut new = Member {
+        dir,
+        node: NodeId(9),
+        addr,
+        seeds: gone.seeds.clone(),
+        incarnation: 0,
+        running: None,
+    };
     new.run(listener).await;
     let refused = members[0].meta().digest_of(old, 1).await;
-    assert!(matches!(&refused, Err(PeerError::Refused(why)) if why.what.contains("n9 is not")), "{refused:?}");
+    assert!(
+        matches!(&refused, Err(PeerError::Refused(why)) if why.what.contains("n9 is not")),
+        "{refused:?}"
+    );
     propose_accepted(members[0].meta(), upload_begin(1)).await;
     assert_eq!(applied(new.meta()), 0, "nothing was sent to it");
 }

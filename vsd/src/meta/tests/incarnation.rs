@@ -11,8 +11,9 @@ use super::{
 };
 use crate::raft::{
     offline::{
-        LoadedSnapshot, activate_incarnation, force_new_cluster, load_snapshot, prepare_incarnation, raise_term,
-        read_incarnation, save_snapshot, summarize_offline, verify_snapshot,
+        LoadedSnapshot, activate_incarnation, force_new_cluster, load_snapshot,
+        prepare_incarnation, raise_term, read_incarnation, save_snapshot, summarize_offline,
+        verify_snapshot,
     },
     peers::{PeerError, call_addr},
 };
@@ -47,7 +48,10 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
     for n in 0..120 {
         propose_with_retry(members[0].meta(), upload_begin(n)).await;
     }
-    wait_until("all nodes have caught up", || members.iter().all(|member| has(member.meta(), 0..120))).await;
+    wait_until("all nodes have caught up", || {
+        members.iter().all(|member| has(member.meta(), 0..120))
+    })
+    .await;
     for member in &mut members {
         member.stop().await;
     }
@@ -86,7 +90,10 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
         let given = state.view().upload(upload_id(200)).expect("readable").expect("there");
         assert!(given.asset.0 >= FIRST_ID, "{:?}", given.asset);
         assert!(purged(&new) > Some(before.last), "no entry of the old incarnation is left");
-        assert!(metrics(&new).snapshot.map(|id| id.index) > Some(before.last), "and no snapshot of it");
+        assert!(
+            metrics(&new).snapshot.map(|id| id.index) > Some(before.last),
+            "and no snapshot of it"
+        );
         drop(state);
         close(new).await;
         let after = summarize_offline(&dir, node).expect("sound");
@@ -97,10 +104,16 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
 async fn request_rejoin(to: &Member, node: NodeId, key: u128) -> Result<JoinResponse, PeerError> {
     let cluster_id = to.meta().inner.peers.me().cluster.to_string();
     let key = Uuid::from_u128(key).to_string();
-    let request = JoinRequest { cluster_id, node: node.0, incarnation: 0, key, ..JoinRequest::default() };
-    call_addr(&to.addr, None, None, Duration::from_secs(10), request, |mut to, request| async move {
-        to.join(request).await
-    })
+    let request =
+        JoinRequest { cluster_id, node: node.0, incarnation: 0, key, ..JoinRequest::default() };
+    call_addr(
+        &to.addr,
+        None,
+        None,
+        Duration::from_secs(10),
+        request,
+        |mut to, request| async move { to.join(request).await },
+    )
     .await
 }
 
@@ -110,7 +123,10 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
     for n in 0..60 {
         propose_with_retry(members[0].meta(), upload_begin(n)).await;
     }
-    wait_until("all nodes have caught up", || members.iter().all(|member| has(member.meta(), 0..60))).await;
+    wait_until("all nodes have caught up", || {
+        members.iter().all(|member| has(member.meta(), 0..60))
+    })
+    .await;
     for member in &mut members {
         member.stop().await;
     }
@@ -121,8 +137,9 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
 
     // a node of the old incarnation is refused, and learns of the new one
     second.start().await;
-    let sees_new_incarnation =
-        |second: &Member| second.meta().inner.peers.newer_incarnation().map(|newer| newer.incarnation) == Some(1);
+    let sees_new_incarnation = |second: &Member| {
+        second.meta().inner.peers.newer_incarnation().map(|newer| newer.incarnation) == Some(1)
+    };
     wait_until("the old node sees the new incarnation", || sees_new_incarnation(second)).await;
     assert!(second.meta().propose(upload_begin(1_000)).await.is_err());
     second.stop().await;
@@ -134,16 +151,25 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
     first.dir = tempfile::tempdir().expect("an empty folder");
     first.incarnation = answer.incarnation;
     first.start().await;
-    wait_until("the node has caught up", || has(first.meta(), 0..60) && has(first.meta(), 100..101)).await;
+    wait_until("the node has caught up", || {
+        has(first.meta(), 0..60) && has(first.meta(), 100..101)
+    })
+    .await;
     assert_eq!(first.meta().incarnation(), 1);
 
     // refused: a stale copy of that node, a copy of the survivor, and an unknown node
-    for (node, why) in [(first.node, "already"), (survivor.node, "already"), (NodeId(99), "does not know")] {
+    for (node, why) in
+        [(first.node, "already"), (survivor.node, "already"), (NodeId(99), "does not know")]
+    {
         let refused = request_rejoin(survivor, node, 2).await;
-        assert!(matches!(&refused, Err(PeerError::Refused(failure)) if failure.what.contains(why)), "{refused:?}");
+        assert!(
+            matches!(&refused, Err(PeerError::Refused(failure)) if failure.what.contains(why)),
+            "{refused:?}"
+        );
     }
     second.dir = tempfile::tempdir().expect("an empty folder");
-    second.incarnation = request_rejoin(survivor, second.node, 3).await.expect("rejoined").incarnation;
+    second.incarnation =
+        request_rejoin(survivor, second.node, 3).await.expect("rejoined").incarnation;
     second.start().await;
     wait_until("three nodes vote again", || {
         metrics(survivor.meta()).membership_config.membership().voter_ids().count() == 3
@@ -166,7 +192,9 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
     let dir = tempfile::tempdir().expect("a folder");
     let earlier = tempfile::tempdir().expect("a folder");
     for uploads in [0..10, 10..30] {
-        let meta = reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir.path()) }).await.expect("sound");
+        let meta = reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir.path()) })
+            .await
+            .expect("sound");
         for n in uploads.clone() {
             propose_accepted(&meta, upload_begin(n)).await;
         }
@@ -189,16 +217,24 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
     assert_eq!((saved.assets, saved.nodes, saved.index, saved.saved_ms), (30, 1, before.last, 5));
 
     let target = earlier.path().join("loaded");
-    let loaded = load_snapshot(&fs::File::open(&file).expect("there"), &target, &spec(), 6).expect("loaded");
-    assert_eq!(loaded, LoadedSnapshot { cluster: saved.cluster, incarnation: 1, node: NodeId(FIRST_ID) });
+    let loaded =
+        load_snapshot(&fs::File::open(&file).expect("there"), &target, &spec(), 6).expect("loaded");
+    assert_eq!(
+        loaded,
+        LoadedSnapshot { cluster: saved.cluster, incarnation: 1, node: NodeId(FIRST_ID) }
+    );
     for _ in 0..2 {
         let meta = open_existing(&target, loaded.node).await;
         assert_eq!(meta.incarnation(), 1);
         assert!(has(&meta, 0..30));
         let state = meta.read().await.expect("the node leads alone");
-        let old = state.view().node(NodeId(1)).expect("readable").expect("the old node is still listed");
+        let old =
+            state.view().node(NodeId(1)).expect("readable").expect("the old node is still listed");
         assert!(!old.removed);
-        assert_eq!(state.view().node(loaded.node).expect("readable").map(|node| node.spec), Some(spec()));
+        assert_eq!(
+            state.view().node(loaded.node).expect("readable").map(|node| node.spec),
+            Some(spec())
+        );
         drop(state);
         propose_accepted(&meta, upload_begin(40)).await;
         close(meta).await;

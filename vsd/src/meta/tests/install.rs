@@ -34,14 +34,17 @@ async fn snapshot_install_survives_a_crash_at_any_step() {
         members[late].start().await;
         members[late].meta().inner.state.crash_at(step);
         if step < 6 {
-            wait_until("the follower crashes during the install", || members[late].meta().fatal_error().is_some())
-                .await;
+            wait_until("the follower crashes during the install", || {
+                members[late].meta().fatal_error().is_some()
+            })
+            .await;
             members[late].stop().await;
             members[late].start().await;
         }
         let has_all = |member: &Member| {
             let state = member.meta().stale().state;
-            (from..from + 120).all(|n| state.view().upload(upload_id(n)).expect("readable").is_some())
+            (from..from + 120)
+                .all(|n| state.view().upload(upload_id(n)).expect("readable").is_some())
         };
         wait_until("the follower has caught up", || has_all(&members[late])).await;
         let installed = members[late].meta().inner.state.installed().map(|id| id.index);

@@ -17,10 +17,16 @@ const KILLS: u64 = 8;
 #[test]
 fn kill_test_child() {
     let Ok(dir) = std::env::var(FOLDER) else { return };
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("threads");
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(2)
+        .enable_all()
+        .build()
+        .expect("threads");
     runtime.block_on(async {
         let meta = open(Path::new(&dir)).await;
-        let first = meta.read().await.expect("leads").view().uploads(None, 1_000).expect("readable").len() as u64;
+        let first =
+            meta.read().await.expect("leads").view().uploads(None, 1_000).expect("readable").len()
+                as u64;
         let snapshots = meta.clone();
         tokio::spawn(async move {
             loop {
@@ -56,7 +62,9 @@ fn run_and_kill(dir: &Path, upto: usize) -> Vec<u64> {
         .spawn()
         .expect("started");
     let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
-    let acknowledged = lines.map_while(Result::ok).filter_map(|line| line.split_once("acknowledged ")?.1.parse().ok());
+    let acknowledged = lines
+        .map_while(Result::ok)
+        .filter_map(|line| line.split_once("acknowledged ")?.1.parse().ok());
     let mut printed: Vec<u64> = Vec::new();
     let mut acknowledged = acknowledged.inspect(|n| printed.push(*n));
     let reached = acknowledged.by_ref().take(upto).count();
@@ -75,16 +83,26 @@ async fn acknowledged_writes_survive_kill_9() {
     for kill in 0..KILLS {
         let upto = usize::try_from(5 + kill * 37 % 90).expect("small");
         let (folder, earlier) = (dir.path().to_owned(), all.len());
-        all.extend(tokio::task::spawn_blocking(move || run_and_kill(&folder, upto)).await.expect("no panic"));
+        all.extend(
+            tokio::task::spawn_blocking(move || run_and_kill(&folder, upto))
+                .await
+                .expect("no panic"),
+        );
         assert!(all.len() > earlier);
     }
     let meta = open(dir.path()).await;
     let state = meta.read().await.expect("leads");
     for n in &all {
-        assert!(state.view().upload(upload_id(*n)).expect("readable").is_some(), "upload {n} was acknowledged");
+        assert!(
+            state.view().upload(upload_id(*n)).expect("readable").is_some(),
+            "upload {n} was acknowledged"
+        );
     }
     let now = metrics(&meta);
-    assert!(purged(&meta) > Some(0) && now.snapshot.is_some(), "snapshots and purges happened: {now:?}");
+    assert!(
+        purged(&meta) > Some(0) && now.snapshot.is_some(),
+        "snapshots and purges happened: {now:?}"
+    );
     drop(state);
     close(meta).await;
 }
@@ -96,7 +114,11 @@ async fn acknowledged_writes_survive_a_purge_and_kill_9() {
     // on a slow disk the child may be killed before the purge
     let meta = loop {
         let folder = dir.path().to_owned();
-        acknowledged.extend(tokio::task::spawn_blocking(move || run_and_kill(&folder, 300)).await.expect("no panic"));
+        acknowledged.extend(
+            tokio::task::spawn_blocking(move || run_and_kill(&folder, 300))
+                .await
+                .expect("no panic"),
+        );
         let meta = open(dir.path()).await;
         if purged(&meta) > Some(100) {
             break meta;
@@ -105,7 +127,13 @@ async fn acknowledged_writes_survive_a_purge_and_kill_9() {
         close(meta).await;
     };
     let state = meta.read().await.expect("leads");
-    assert!(acknowledged.iter().all(|n| state.view().upload(upload_id(*n)).expect("readable").is_some()));
+    assert!(
+        acknowledged.iter().all(|n| state
+            .view()
+            .upload(upload_id(*n))
+            .expect("readable")
+            .is_some())
+    );
     drop(state);
     close(meta).await;
 }

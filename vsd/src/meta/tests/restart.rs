@@ -23,8 +23,9 @@ async fn bootstrap_happens_once() {
     assert!(applied(&meta) >= 3 && meta.fatal_error().is_none());
     close(meta).await;
 
-    let meta =
-        reopen(MetaOptions { mode: OpenMode::Existing, ..options(dir.path()) }).await.expect("there is a cluster");
+    let meta = reopen(MetaOptions { mode: OpenMode::Existing, ..options(dir.path()) })
+        .await
+        .expect("there is a cluster");
     assert!(has(&meta, 1).await);
     assert_eq!(propose_accepted(&meta, upload_begin(1)).await, first);
     assert!(meta.stale().state.view().cluster().expect("readable").is_some());
@@ -67,7 +68,10 @@ async fn cluster_time_continues_after_a_restart() {
     while now(&meta) < 1_500 {
         applied.changed().await.expect("open");
     }
-    assert!(started.elapsed() >= Duration::from_millis(1_400), "cluster time does not outrun real time");
+    assert!(
+        started.elapsed() >= Duration::from_millis(1_400),
+        "cluster time does not outrun real time"
+    );
     let before = now(&meta);
     close(meta).await;
     let meta = open(dir.path()).await;
@@ -99,7 +103,11 @@ async fn proposals_and_reads_are_batched() {
     let state = meta.read().await.expect("leads");
     propose_accepted(&meta, received(1)).await;
     let shown = state.view().upload(upload_id(1)).expect("readable").expect("there").phase;
-    assert_eq!(shown, vsd_core::meta::table::UploadPhase::Receiving, "a state that was read does not change");
+    assert_eq!(
+        shown,
+        vsd_core::meta::table::UploadPhase::Receiving,
+        "a state that was read does not change"
+    );
     close_after(meta, state).await;
 }
 
@@ -133,7 +141,10 @@ async fn after_a_failed_sync_nothing_more_is_acknowledged() {
     meta.inner.log.poison();
     assert!(matches!(meta.propose(upload_begin(2)).await, Err(MetaError::Stopped(_))));
     assert!(meta.fatal_error().is_some());
-    assert!(meta.stale().state.view().upload(upload_id(1)).expect("readable").is_some(), "reads still work");
+    assert!(
+        meta.stale().state.view().upload(upload_id(1)).expect("readable").is_some(),
+        "reads still work"
+    );
     close(meta).await;
     let meta = open(dir.path()).await;
     assert!(has(&meta, 1).await);

@@ -33,7 +33,8 @@ fn stores_pass_the_openraft_suite() {
 
 /// Fills a log without purging, and closes it.
 async fn filled(dir: &Path) {
-    let meta = reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir) }).await.expect("sound");
+    let meta =
+        reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir) }).await.expect("sound");
     for n in 0..50 {
         propose_accepted(&meta, upload_begin(n)).await;
     }
@@ -44,7 +45,9 @@ async fn filled(dir: &Path) {
 fn longest(dir: &Path, ending: &str) -> PathBuf {
     let files = fs::read_dir(dir).expect("there").map(|entry| entry.expect("readable").path());
     let with_ending = files.filter(|path| path.extension().is_some_and(|e| e == ending));
-    with_ending.max_by_key(|path| path.metadata().map_or(0, |meta| meta.len())).expect("there is one")
+    with_ending
+        .max_by_key(|path| path.metadata().map_or(0, |meta| meta.len()))
+        .expect("there is one")
 }
 
 #[tokio::test]
@@ -55,7 +58,11 @@ async fn a_log_with_a_flipped_bit_before_its_end_is_refused() {
         close(open(dir.path()).await).await;
         let path = longest(&dir.path().join("raft"), "sst");
         let mut bytes = fs::read(&path).expect("readable");
-        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, clippy::cast_precision_loss)]
+        #[allow(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            clippy::cast_precision_loss
+        )]
         let byte = (bytes.len() as f64 * at) as usize;
         bytes[byte] ^= 0x10;
         fs::write(&path, bytes).expect("written");
@@ -117,7 +124,11 @@ async fn state_after(dir: &Path, count: u64) -> StateStore {
     let id = |index| LogId::new(CommittedLeaderId::new(1, 1), index);
     let entry = |(index, command)| Entry {
         log_id: id(index),
-        payload: EntryPayload::Normal(vsd_core::meta::CommandEntry { wall_ms: index, client: None, command }),
+        payload: EntryPayload::Normal(vsd_core::meta::CommandEntry {
+            wall_ms: index,
+            client: None,
+            command,
+        }),
     };
     let OpenMode::Bootstrap(first) = options(dir).mode else { unreachable!() };
     let commands = std::iter::once(*first).chain((1..count).map(upload_begin));
@@ -132,7 +143,8 @@ fn generations(dir: &Path) -> Vec<String> {
 
 #[tokio::test]
 async fn readers_keep_the_old_state_during_an_install() {
-    let (ours, theirs) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (ours, theirs) =
+        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let snapshot = state_after(theirs.path(), 300).await.build_snapshot().await.expect("built");
     let mut state = state_after(ours.path(), 3).await;
     let before = state.read();
@@ -142,7 +154,11 @@ async fn readers_keep_the_old_state_during_an_install() {
     assert!(before.view().upload(upload_id(2)).expect("readable").is_some());
     assert_eq!(generations(ours.path()).len(), 2);
     drop(before);
-    assert_eq!(generations(ours.path()), ["g2"], "the old generation is removed with its last reader");
+    assert_eq!(
+        generations(ours.path()),
+        ["g2"],
+        "the old generation is removed with its last reader"
+    );
     drop(state);
 
     // leftovers of an interrupted install and snapshot
@@ -159,7 +175,8 @@ async fn readers_keep_the_old_state_during_an_install() {
 
 #[tokio::test]
 async fn a_damaged_snapshot_is_not_installed_and_changes_nothing() {
-    let (ours, theirs) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (ours, theirs) =
+        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let snapshot = state_after(theirs.path(), 50).await.build_snapshot().await.expect("built");
     let path = longest(&theirs.path().join("snapshots"), "snapshot");
     let mut bytes = fs::read(&path).expect("readable");
@@ -177,7 +194,8 @@ async fn a_damaged_snapshot_is_not_installed_and_changes_nothing() {
 
 #[tokio::test]
 async fn an_interrupted_install_is_finished_at_start() {
-    let (ours, theirs) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (ours, theirs) =
+        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let meta = open(theirs.path()).await;
     for n in 0..30 {
         propose_accepted(&meta, upload_begin(n)).await;
@@ -185,7 +203,9 @@ async fn an_interrupted_install_is_finished_at_start() {
     snapshot_of(&meta, ours.path()).await;
     let meta = open(ours.path()).await;
     assert!(purged(&meta) > Some(30) && applied(&meta) > 30, "{:?}", metrics(&meta));
-    assert!(meta.read().await.expect("leads").view().upload(upload_id(29)).expect("readable").is_some());
+    assert!(
+        meta.read().await.expect("leads").view().upload(upload_id(29)).expect("readable").is_some()
+    );
     close(meta).await;
 }
 

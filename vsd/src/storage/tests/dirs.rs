@@ -9,7 +9,10 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core::{
-    storage::{ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError, WriteOutcome},
+    storage::{
+        ChunkKey, ChunkReadError, EngineConfig, ReadOnlyReason, VerifiedChunk, WriteError,
+        WriteOutcome,
+    },
     testing::disk::{DiskCall, SimDisk},
 };
 
@@ -34,10 +37,17 @@ pub(crate) fn store(disks: &[SimDisk], slow_after: Duration) -> Arc<ChunkStore<S
     store_with_timeouts(disks, slow_after, NEVER_SLOW)
 }
 
-fn store_with_timeouts(disks: &[SimDisk], slow_after: Duration, lost_after: Duration) -> Arc<ChunkStore<SimDisk>> {
+fn store_with_timeouts(
+    disks: &[SimDisk],
+    slow_after: Duration,
+    lost_after: Duration,
+) -> Arc<ChunkStore<SimDisk>> {
     let limits = DirLimits { slow_after, lost_after, reads_max: READS_MAX, warn_percent: 85 };
     let open = |(nth, disk): (u64, &SimDisk)| {
-        let config = EngineConfig { superblock_bytes_max: 1 << 20, ..EngineConfig::new(DirId(nth), [7; 32]) };
+        let config = EngineConfig {
+            superblock_bytes_max: 1 << 20,
+            ..EngineConfig::new(DirId(nth), [7; 32])
+        };
         Directory::open(disk.clone(), Path::new("/simulated"), config, limits).expect("opens")
     };
     Arc::new(ChunkStore::new((1..).zip(disks).map(open).collect(), vec![]).expect("a thread"))
@@ -195,14 +205,22 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
         assert_eq!(put.await.expect("no panic").expect("stored elsewhere"), WriteOutcome::Created);
     }
     assert!(store.dirs()[0].is_slow() && !store.dirs()[1].is_slow());
-    assert!(crate::metrics::Metrics::of(|to| store.metrics(to)).encode().contains("vsd_dir_slow{dir=\"1\"} 1\n"));
+    assert!(
+        crate::metrics::Metrics::of(|to| store.metrics(to))
+            .encode()
+            .contains("vsd_dir_slow{dir=\"1\"} 1\n")
+    );
     put_all(&store, 2 * MANY..3 * MANY).await;
-    assert!((2 * MANY..3 * MANY).all(|nth| dir_of(&store, nth) == 1), "no new chunk goes to a disk that stalls");
+    assert!(
+        (2 * MANY..3 * MANY).all(|nth| dir_of(&store, nth) == 1),
+        "no new chunk goes to a disk that stalls"
+    );
     assert_all(&store, 0..3 * MANY).await;
 
     disks[0].stall(DiskCall::Read);
     let only_in = |dir: usize| {
-        let holders = |nth| store.dirs().iter().map(move |dir| dir.reader().chunk_bytes(&key(nth)).is_some());
+        let holders =
+            |nth| store.dirs().iter().map(move |dir| dir.reader().chunk_bytes(&key(nth)).is_some());
         (0..MANY).filter(|nth| holders(*nth).eq([dir == 0, dir == 1])).collect::<Vec<_>>()
     };
     // one read more than the limit: all others hang
@@ -225,7 +243,10 @@ async fn a_stalled_disk_blocks_only_its_own_reads() {
         tokio::time::sleep(SLOW_AFTER).await;
     }
     put_all(&store, 3 * MANY..4 * MANY).await;
-    assert!((3 * MANY..4 * MANY).any(|nth| dir_of(&store, nth) == 0), "the directory is writable again");
+    assert!(
+        (3 * MANY..4 * MANY).any(|nth| dir_of(&store, nth) == 0),
+        "the directory is writable again"
+    );
 }
 
 /// The numbers of the chunks that only the first directory holds.

@@ -14,7 +14,8 @@ use vsd_core::{
 };
 
 use super::dirs::{
-    ASSET, NEVER_SLOW, SLOW_AFTER, bytes, chunks, dir_of, key, name, put, put_all, put_in_both, store, two_disks,
+    ASSET, NEVER_SLOW, SLOW_AFTER, bytes, chunks, dir_of, key, name, put, put_all, put_in_both,
+    store, two_disks,
 };
 use crate::storage::{
     gc_fence::AssetWatch,
@@ -185,9 +186,15 @@ async fn a_stalled_directory_does_not_block_gc_in_others() {
     assert_eq!(chunks(&store), [1, 0]);
     disks[0].resume_calls();
     assert!(
-        tokio::time::timeout(Duration::from_secs(60), store.wait_for_deletes(ASSET)).await.expect("the disk answers")
+        tokio::time::timeout(Duration::from_secs(60), store.wait_for_deletes(ASSET))
+            .await
+            .expect("the disk answers")
     );
-    assert_eq!(store.known_status(&key(0)), ReplicaState::Missing, "the in-flight delete completed");
+    assert_eq!(
+        store.known_status(&key(0)),
+        ReplicaState::Missing,
+        "the in-flight delete completed"
+    );
 }
 
 #[tokio::test]
@@ -195,9 +202,12 @@ async fn a_put_fences_gc_only_if_it_carries_an_index() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (store, router) = super::open(dir.path(), super::config());
     let put = async |bytes: &'static str, headers: &[(&str, &str)]| {
-        super::send(&router, Method::PUT, &super::uri(bytes.as_bytes()), headers, Body::from(bytes)).await.status
+        super::send(&router, Method::PUT, &super::uri(bytes.as_bytes()), headers, Body::from(bytes))
+            .await
+            .status
     };
-    let key = |bytes: &str| ChunkKey { hash: Hash::of(bytes.as_bytes()), asset: vs_core::id::AssetId(7) };
+    let key =
+        |bytes: &str| ChunkKey { hash: Hash::of(bytes.as_bytes()), asset: vs_core::id::AssetId(7) };
     let mut watch = store.watch_assets();
     watch.add(&BTreeSet::from([key("x").asset]));
     assert_eq!(put("x", &[]).await, StatusCode::CREATED);

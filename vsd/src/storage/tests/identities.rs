@@ -50,11 +50,18 @@ fn an_empty_known_directory_is_a_missing_disk_unless_dir_new_exists() {
     let known = [record(2, Uuid::from_u128(2), dir.path())];
     let missing = hold(dir.path(), &known).expect_err("its disk is not mounted").to_string();
     assert!(missing.contains("d2") && missing.contains("touch"), "{missing}");
-    assert_eq!(fs::read_dir(dir.path()).expect("a folder").count(), 0, "nothing was written under the mount point");
+    assert_eq!(
+        fs::read_dir(dir.path()).expect("a folder").count(),
+        0,
+        "nothing was written under the mount point"
+    );
     let gone = dir.path().join("gone");
     let gone_records = [record(2, Uuid::from_u128(2), &gone)];
     assert!(matches!(hold(&gone, &gone_records), Err(ClaimError::Missing { there: false, .. })));
-    assert!(matches!(hold(&gone, &known), Err(ClaimError::Absent(_))), "never created automatically");
+    assert!(
+        matches!(hold(&gone, &known), Err(ClaimError::Absent(_))),
+        "never created automatically"
+    );
     fs::write(dir.path().join("dir.new"), "").expect("written");
     let held = hold(dir.path(), &known).expect("a new disk");
     assert!(held.identity.dir.is_none() && !dir.path().join("dir.new").exists());
@@ -70,7 +77,9 @@ fn a_foreign_directory_is_left_alone() {
         assert!(matches!(other, Err(ClaimError::OtherNode { .. })));
     }
     assert_eq!(fs::read_to_string(dir.path().join("dir.toml")).expect("there"), before);
-    for (text, expected) in [("format = 9\nmystery = 1\n", "newer"), ("format = 1\n", "damaged"), ("\0", "damaged")] {
+    for (text, expected) in
+        [("format = 9\nmystery = 1\n", "newer"), ("format = 1\n", "damaged"), ("\0", "damaged")]
+    {
         fs::write(dir.path().join("dir.toml"), text).expect("written");
         let refused = hold(dir.path(), &[]).expect_err("refused").to_string();
         assert!(refused.contains(expected), "{refused}");
@@ -86,7 +95,10 @@ fn a_fsck_marker_counts_once_and_for_its_own_directory() {
     let dir = scratch();
     let key = hold(dir.path(), &[]).expect("new").identity.key;
     let checked = |key: Uuid| {
-        fs::write(dir.path().join("fsck.toml"), format!("format = 1\nkey = \"{key}\"\nchecked_at_ms = 5\n"))
+        fs::write(
+            dir.path().join("fsck.toml"),
+            format!("format = 1\nkey = \"{key}\"\nchecked_at_ms = 5\n"),
+        )
     };
     checked(Uuid::from_u128(9)).expect("written");
     assert!(!hold(dir.path(), &[]).expect("held").fault_cleared, "a check of another directory");

@@ -49,17 +49,22 @@ pub(crate) struct DevArgs {
 
 #[allow(clippy::print_stderr, reason = "what to do next")]
 pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
-    let failed = |what: &str, error: std::io::Error| Failure::new(ErrorCode::LocalFile, what).because(error);
+    let failed =
+        |what: &str, error: std::io::Error| Failure::new(ErrorCode::LocalFile, what).because(error);
     let signals = signals().map_err(|error| failed("cannot wait for signals", error))?;
     let addrs = addrs(args)?;
     addrs.iter().try_for_each(|addr| check_free(addr))?;
-    let dir = args.dir.clone().unwrap_or_else(|| std::env::temp_dir().join(format!("vsd-dev-{}", std::process::id())));
+    let dir = args
+        .dir
+        .clone()
+        .unwrap_or_else(|| std::env::temp_dir().join(format!("vsd-dev-{}", std::process::id())));
     let existed = dir.exists();
     let dirs: Vec<_> = (1..=args.nodes).map(|nth| dir.join(format!("n{nth}"))).collect();
     // data that existed before is not removed
     let is_ours = !dirs.iter().any(|dir| dir.exists());
     for dir in &dirs {
-        std::fs::create_dir_all(dir).map_err(|error| failed("cannot create the data folder", error))?;
+        std::fs::create_dir_all(dir)
+            .map_err(|error| failed("cannot create the data folder", error))?;
     }
 
     let is_new = !dirs[0].join("node.toml").exists();
@@ -74,12 +79,17 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
         Ok(None) => {
             // the output may be closed
             let _ = print(&format!("ready {}\n", addrs[0]));
-            let endpoint =
-                if args.port == vs_core::limit::DEFAULT_PORT { String::new() } else { format!(" -e {}", addrs[0]) };
+            let endpoint = if args.port == vs_core::limit::DEFAULT_PORT {
+                String::new()
+            } else {
+                format!(" -e {}", addrs[0])
+            };
             let kept = if args.keep || !is_ours { "" } else { ", removed on exit" };
             eprintln!("data in {}{kept}", dir.display());
             eprintln!("in a browser: http://{}/", addrs[0]);
-            eprintln!("next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C ends it");
+            eprintln!(
+                "next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C ends it"
+            );
             if nodes.len() > 1 {
                 let first = nodes[0].pid().unwrap_or_default();
                 eprintln!("also: vsctl{endpoint} cluster status     or: kill -9 {first}");
@@ -96,7 +106,8 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
     } else if is_ours && !args.keep {
         let owned = if existed { dirs } else { vec![dir] };
         for own in owned {
-            std::fs::remove_dir_all(own).map_err(|error| failed("cannot remove the data", error))?;
+            std::fs::remove_dir_all(own)
+                .map_err(|error| failed("cannot remove the data", error))?;
         }
     }
     ended
@@ -105,12 +116,17 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
 fn addrs(args: &DevArgs) -> Result<Vec<String>, Failure> {
     let ports = (0..args.nodes).map(|nth| args.port.checked_add(nth));
     let ports: Option<Vec<_>> = ports.collect();
-    let ports = ports.ok_or_else(|| Failure::new(ErrorCode::Invalid, "the last port would be above 65535"))?;
+    let ports = ports
+        .ok_or_else(|| Failure::new(ErrorCode::Invalid, "the last port would be above 65535"))?;
     Ok(ports.into_iter().map(|port| format!("127.0.0.1:{port}")).collect())
 }
 
 /// Starts the nodes and waits until the cluster is ready. Returns a signal that came meanwhile.
-fn start(nodes: &mut [DevNode], is_new: bool, signals: &Signals) -> Result<Option<Signal>, Failure> {
+fn start(
+    nodes: &mut [DevNode],
+    is_new: bool,
+    signals: &Signals,
+) -> Result<Option<Signal>, Failure> {
     for nth in 0..nodes.len() {
         nodes[nth].start()?;
         // the others join a new first node; an old one needs them for a quorum
@@ -132,7 +148,9 @@ fn start(nodes: &mut [DevNode], is_new: bool, signals: &Signals) -> Result<Optio
 /// Waits until all voters vote and all nodes store.
 fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal>, Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::new(ErrorCode::Internal, "cannot start threads").because(error))?;
+    let runtime = runtime.map_err(|error| {
+        Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
+    })?;
     let voters = match nodes.len() {
         0..=2 => 1,
         3..=4 => 3,
@@ -144,7 +162,9 @@ fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal
             return Ok(Some(signal));
         }
         let state = runtime.block_on(async {
-            let client = vs_client::connect::Client::connect(&[nodes[0].addr.clone()], READY_TIMEOUT).await?;
+            let client =
+                vs_client::connect::Client::connect(&[nodes[0].addr.clone()], READY_TIMEOUT)
+                    .await?;
             let request = v1::StatusRequest::default();
             vs_client::connect::channel::call(READY_TIMEOUT, client.admin().status(request)).await
         });
@@ -156,7 +176,10 @@ fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal
             return Ok(None);
         }
     }
-    Err(Failure::new(ErrorCode::Timeout, format!("the nodes did not form a cluster of {voters} voters in time")))
+    Err(Failure::new(
+        ErrorCode::Timeout,
+        format!("the nodes did not form a cluster of {voters} voters in time"),
+    ))
 }
 
 /// Receives the signals that end the cluster.
@@ -198,7 +221,10 @@ fn wait_ready(node: &mut DevNode, signals: &Signals) -> Result<Option<Signal>, F
             return Ok(None);
         }
     }
-    Err(Failure::new(ErrorCode::Timeout, format!("{} was not ready within {} s", node.addr, READY_TIMEOUT.as_secs())))
+    Err(Failure::new(
+        ErrorCode::Timeout,
+        format!("{} was not ready within {} s", node.addr, READY_TIMEOUT.as_secs()),
+    ))
 }
 
 fn is_ready(addr: &str) -> bool {

@@ -41,17 +41,36 @@ pub(crate) struct DevNode {
 
 impl DevNode {
     /// A node that was not started yet.
-    pub(crate) fn new(addr: String, dir: PathBuf, join: Option<String>, supervisor: SocketAddr) -> Self {
-        Self { addr, dir, join, supervisor, child: None, active_fault: None, starts: 0, ended: None }
+    pub(crate) fn new(
+        addr: String,
+        dir: PathBuf,
+        join: Option<String>,
+        supervisor: SocketAddr,
+    ) -> Self {
+        Self {
+            addr,
+            dir,
+            join,
+            supervisor,
+            child: None,
+            active_fault: None,
+            starts: 0,
+            ended: None,
+        }
     }
 
     pub(crate) fn start(&mut self) -> Result<(), Failure> {
-        let failed = |error: std::io::Error| Failure::new(ErrorCode::Internal, "vsd cannot be started").because(error);
+        let failed = |error: std::io::Error| {
+            Failure::new(ErrorCode::Internal, "vsd cannot be started").because(error)
+        };
         // this very program, even if its file has been replaced
         let mut command = Command::new("/proc/self/exe");
         // under its usual name, for `ps` and `pkill -f`
         command.arg0("vsd");
-        command.args(["serve", "--listen", &self.addr, "--data-dir"]).arg(&self.dir).stdin(Stdio::null());
+        command
+            .args(["serve", "--listen", &self.addr, "--data-dir"])
+            .arg(&self.dir)
+            .stdin(Stdio::null());
         command.args(["--dev-faults", &self.supervisor.to_string()]);
         match &self.join {
             Some(first) => command.args(["--join", first]),
@@ -92,11 +111,17 @@ impl DevNode {
     /// Kills or freezes the node for this long; a duration of 0 ends an earlier fault.
     pub(crate) fn inject_fault(&mut self, fault: Blow, duration: Duration) -> Result<(), Failure> {
         if !self.is_expected() {
-            return Err(Failure::new(ErrorCode::Conflict, format!("{} has ended by itself", self.addr)));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{} has ended by itself", self.addr),
+            ));
         }
         self.clear_fault()?;
         if self.child.is_none() {
-            return Err(Failure::new(ErrorCode::Conflict, format!("{} is down, and its port is in use", self.addr)));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{} is down, and its port is in use", self.addr),
+            ));
         }
         if duration.is_zero() {
             return Ok(());
@@ -183,5 +208,8 @@ pub(crate) fn stop_all(mut nodes: Vec<DevNode>) -> Result<(), Failure> {
         std::thread::sleep(Duration::from_millis(10));
     }
     nodes.iter_mut().for_each(DevNode::kill);
-    Err(Failure::new(ErrorCode::Timeout, format!("{} nodes did not stop in time and were killed", nodes.len())))
+    Err(Failure::new(
+        ErrorCode::Timeout,
+        format!("{} nodes did not stop in time and were killed", nodes.len()),
+    ))
 }

@@ -37,10 +37,15 @@ pub(crate) type SupervisorRequests = mpsc::Receiver<SupervisorRequest>;
 
 /// Answers labs from now on. Returns the address, and the channel with their requests.
 pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
-    let failed = |error: std::io::Error| Failure::new(ErrorCode::Internal, "cannot listen for labs").because(error);
+    let failed = |error: std::io::Error| {
+        Failure::new(ErrorCode::Internal, "cannot listen for labs").because(error)
+    };
     let (sender, requests) = mpsc::channel();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
-    let listener = runtime.block_on(tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0))).map_err(failed)?;
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
+    let listener = runtime
+        .block_on(tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)))
+        .map_err(failed)?;
     let addr = listener.local_addr().map_err(failed)?;
     let service = SupervisorServer::new(SupervisorService { requests: sender });
     let serving = async move {
@@ -49,7 +54,10 @@ pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
             .serve_with_incoming(TcpIncoming::from(listener))
             .await;
     };
-    std::thread::Builder::new().name("labs".to_owned()).spawn(move || runtime.block_on(serving)).map_err(failed)?;
+    std::thread::Builder::new()
+        .name("labs".to_owned())
+        .spawn(move || runtime.block_on(serving))
+        .map_err(failed)?;
     Ok((addr, requests))
 }
 
@@ -83,7 +91,9 @@ pub(crate) fn supervise(
             return Err(failure);
         }
         if let (false, Some(status)) = (nodes.iter().any(DevNode::is_expected), last) {
-            return Err(Failure::new(ErrorCode::Internal, "the last node ended by itself").because(status));
+            return Err(
+                Failure::new(ErrorCode::Internal, "the last node ended by itself").because(status)
+            );
         }
     }
 }
@@ -95,7 +105,8 @@ fn handle_request(ask: SupervisorRequest, nodes: &mut [DevNode]) {
             let _ = answer.send(Ok(v1::ListProcessesResponse { items }));
         }
         SupervisorRequest::InjectFault(request, answer) => {
-            let _ = answer.send(inject_process_fault(&request, nodes).map(|()| v1::StrikeResponse {}));
+            let _ =
+                answer.send(inject_process_fault(&request, nodes).map(|()| v1::StrikeResponse {}));
         }
     }
 }
@@ -110,7 +121,8 @@ fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> R
         ));
     }
     let node = nodes.iter_mut().find(|node| node.addr == request.addr);
-    let node = node.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node at {}", request.addr)))?;
+    let node = node
+        .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node at {}", request.addr)))?;
     node.inject_fault(request.blow(), duration)?;
     let what = match request.blow() {
         v1::Blow::Kill if !duration.is_zero() => "is killed by a lab, and restarts later",
@@ -126,7 +138,10 @@ struct SupervisorService {
 }
 
 impl SupervisorService {
-    async fn ask<T>(&self, ask: impl FnOnce(ReplySender<T>) -> SupervisorRequest) -> Result<Response<T>, Status> {
+    async fn ask<T>(
+        &self,
+        ask: impl FnOnce(ReplySender<T>) -> SupervisorRequest,
+    ) -> Result<Response<T>, Status> {
         let (answer, answered) = oneshot::channel();
         let stops = || Failure::new(ErrorCode::Unreachable, "`vsd dev` is stopping");
         let sent = self.requests.send(ask(answer)).map_err(|_| stops());
@@ -147,7 +162,10 @@ impl Supervisor for SupervisorService {
         self.ask(SupervisorRequest::List).await
     }
 
-    async fn strike(&self, request: Request<v1::StrikeRequest>) -> Result<Response<v1::StrikeResponse>, Status> {
+    async fn strike(
+        &self,
+        request: Request<v1::StrikeRequest>,
+    ) -> Result<Response<v1::StrikeResponse>, Status> {
         let request = request.into_inner();
         self.ask(|answer| SupervisorRequest::InjectFault(request, answer)).await
     }

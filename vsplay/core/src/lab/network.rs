@@ -19,7 +19,13 @@ pub struct Profile {
     pub loss: f64,
 }
 
-const fn profile(name: &'static str, latency_ms: f64, jitter_ms: f64, bandwidth_mbps: f64, loss: f64) -> Profile {
+const fn profile(
+    name: &'static str,
+    latency_ms: f64,
+    jitter_ms: f64,
+    bandwidth_mbps: f64,
+    loss: f64,
+) -> Profile {
     Profile { name, latency_ms, jitter_ms, bandwidth_mbps, loss }
 }
 
@@ -64,7 +70,10 @@ impl Link {
     /// What all connections share.
     #[must_use]
     pub fn rate_bps(&self, now_s: f64) -> f64 {
-        1e6 * self.trace.as_ref().map_or(self.profile.bandwidth_mbps, |(trace, from_s)| trace.mbps_at(from_s + now_s))
+        1e6 * self
+            .trace
+            .as_ref()
+            .map_or(self.profile.bandwidth_mbps, |(trace, from_s)| trace.mbps_at(from_s + now_s))
     }
 
     /// From a request to the first byte of its answer.
@@ -99,18 +108,21 @@ impl Scenario {
     /// Consecutive seeds go through all nodes and all traces.
     #[must_use]
     pub fn links(&self, seed: usize) -> Vec<Link> {
-        let mut links: Vec<_> = (0..NODES).map(|node| Link::new(NORMAL, (seed * NODES + node) as u64)).collect();
+        let mut links: Vec<_> =
+            (0..NODES).map(|node| Link::new(NORMAL, (seed * NODES + node) as u64)).collect();
         match self {
             Self::Profile(profile, affected) => {
                 links.iter_mut().take(*affected).for_each(|link| link.profile = *profile)
             }
             Self::Step => {
-                links[0].trace = Trace::new([(STEP_S, NORMAL.bandwidth_mbps), (1e6, STEP_MBPS)]).zip(Some(0.0))
+                links[0].trace =
+                    Trace::new([(STEP_S, NORMAL.bandwidth_mbps), (1e6, STEP_MBPS)]).zip(Some(0.0))
             }
             Self::Traces(traces) => {
                 let mut random = Random(seed as u64);
                 let chosen: Vec<_> = traces.iter().cycle().skip(seed).take(NODES).collect();
-                let factor = TRACES_MBPS / chosen.iter().map(|trace| trace.mean_mbps()).sum::<f64>();
+                let factor =
+                    TRACES_MBPS / chosen.iter().map(|trace| trace.mean_mbps()).sum::<f64>();
                 for (link, trace) in links.iter_mut().zip(chosen) {
                     link.trace = Some((trace.scaled(factor), random.fraction() * trace.length_s()));
                 }

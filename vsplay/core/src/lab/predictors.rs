@@ -38,7 +38,12 @@ pub fn errors(trace: &Trace) -> Vec<[f64; 4]> {
         samples.insert(0, mbps);
         samples.truncate(5);
         let harmonic = samples.len() as f64 / samples.iter().map(|mbps| mbps.recip()).sum::<f64>();
-        predicted = Some([window.estimate_bps().unwrap_or(0.0) / 1e6, score.bandwidth_mbps, mbps, harmonic]);
+        predicted = Some([
+            window.estimate_bps().unwrap_or(0.0) / 1e6,
+            score.bandwidth_mbps,
+            mbps,
+            harmonic,
+        ]);
         (began, bytes) = (now, 0);
     }
     errors

@@ -23,7 +23,8 @@ use crate::{
 
 pub(super) const TICK: Duration = Duration::from_millis(20);
 const SEGMENTS: u32 = 18;
-const TRACKS: [(&str, TrackKind, f64); 2] = [("v0", TrackKind::Video, 4_872e3), ("a0", TrackKind::Audio, 128e3)];
+const TRACKS: [(&str, TrackKind, f64); 2] =
+    [("v0", TrackKind::Video, 4_872e3), ("a0", TrackKind::Audio, 128e3)];
 /// A playback that has not ended by then counts with the stalls so far.
 const RUN_MAX: Duration = Duration::from_secs(1_800);
 
@@ -62,7 +63,10 @@ fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Tra
             hash: Hash::of(&random.fraction().to_le_bytes()),
             bytes: bytes.try_into().unwrap_or(0),
         };
-        let chunks = chunk_lengths(bytes.try_into().unwrap_or(0), CHUNK_BYTES_MAX).into_iter().map(chunk).collect();
+        let chunks = chunk_lengths(bytes.try_into().unwrap_or(0), CHUNK_BYTES_MAX)
+            .into_iter()
+            .map(chunk)
+            .collect();
         Segment { start_us: u64::from(no) * duration_us, duration_us, chunks }
     };
     let segments: Vec<_> = (0..SEGMENTS).map(segment).collect();
@@ -70,10 +74,25 @@ fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Tra
         duration_us: u64::from(SEGMENTS) * duration_us,
         bytes: segments.iter().map(Segment::bytes).sum(),
         segments: SEGMENTS,
-        parts: vec![PartRef { hash: Hash::of(&[]), bytes: 0, first_segment: 0, segments: SEGMENTS }],
+        parts: vec![PartRef {
+            hash: Hash::of(&[]),
+            bytes: 0,
+            first_segment: 0,
+            segments: SEGMENTS,
+        }],
         ..Track::new(name, kind, "")
     };
-    (track, Part { track: name.to_owned(), index: 0, first_segment: 0, segments, parity: vec![], misplaced: vec![] })
+    (
+        track,
+        Part {
+            track: name.to_owned(),
+            index: 0,
+            first_segment: 0,
+            segments,
+            parity: vec![],
+            misplaced: vec![],
+        },
+    )
 }
 
 fn source(tracks: Vec<Track>) -> MediaSource {
@@ -101,9 +120,14 @@ fn source(tracks: Vec<Track>) -> MediaSource {
 #[must_use]
 pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
     let (mut links, mut random) = (scenario.links(seed), Random(!(seed as u64)));
-    let (tracks, parts): (Vec<_>, Vec<_>) = TRACKS.into_iter().map(|shape| track(shape, &mut random)).unzip();
-    let settings =
-        PlayerSettings { scheduler, seed: seed as u64, progress_timeout: RUN_MAX, ..PlayerSettings::default() };
+    let (tracks, parts): (Vec<_>, Vec<_>) =
+        TRACKS.into_iter().map(|shape| track(shape, &mut random)).unzip();
+    let settings = PlayerSettings {
+        scheduler,
+        seed: seed as u64,
+        progress_timeout: RUN_MAX,
+        ..PlayerSettings::default()
+    };
     let (mut startup, mut buffer_min) = (RUN_MAX, settings.target_buffer);
     let mut player = Player::new(settings, source(tracks));
     let (mut now, mut transfers, mut effects) = (Duration::ZERO, BTreeMap::new(), Vec::new());
@@ -119,23 +143,32 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
         events.into_iter().for_each(|event| player.step(now, event, &mut effects));
         for effect in effects.drain(..) {
             match effect {
-                Effect::FetchPart { track, .. } => {
-                    later.push((now, Event::PartLoaded { track, part: parts[track].clone().into() }))
-                }
+                Effect::FetchPart { track, .. } => later
+                    .push((now, Event::PartLoaded { track, part: parts[track].clone().into() })),
                 Effect::FetchChunk { fetch, at, node, .. } => {
-                    let (link, total_bytes) = (link_of(node), player.tracks[at.track].chunk_bytes(at.cursor()));
+                    let (link, total_bytes) =
+                        (link_of(node), player.tracks[at.track].chunk_bytes(at.cursor()));
                     transfers.insert(
                         fetch,
-                        Transfer { link, first_byte_s: now_s + links[link].round_trip_s(), bits: 0.0, total_bytes },
+                        Transfer {
+                            link,
+                            first_byte_s: now_s + links[link].round_trip_s(),
+                            bits: 0.0,
+                            total_bytes,
+                        },
                     );
                 }
                 Effect::CancelFetch { fetch } => drop(transfers.remove(&fetch)),
-                Effect::Feed { at, generation } => later.push((now, Event::Consumed { at, generation })),
+                Effect::Feed { at, generation } => {
+                    later.push((now, Event::Consumed { at, generation }))
+                }
                 Effect::Ping { node } if links[link_of(node)].rate_bps(now_s) > 0.0 => {
                     let latency = Duration::from_secs_f64(links[link_of(node)].round_trip_s());
                     later.push((now + latency, Event::Pong { node, latency }));
                 }
-                Effect::Ping { node } => later.push((now + PING_TIMEOUT, Event::PingFailed { node })),
+                Effect::Ping { node } => {
+                    later.push((now + PING_TIMEOUT, Event::PingFailed { node }))
+                }
                 Effect::Log(LogMessage::Started { after }) => startup = after,
                 _ => {}
             }
@@ -161,9 +194,12 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
 fn transfer(transfers: &mut BTreeMap<FetchId, Transfer>, links: &[Link], now_s: f64) -> Vec<Event> {
     let mut events = Vec::new();
     for (no, link) in links.iter().enumerate() {
-        let active: Vec<_> =
-            transfers.iter_mut().filter(|(_, transfer)| transfer.link == no && transfer.first_byte_s < now_s).collect();
-        let bps = (link.rate_bps(now_s) / active.len().max(1) as f64).min(link.profile.connection_bps());
+        let active: Vec<_> = transfers
+            .iter_mut()
+            .filter(|(_, transfer)| transfer.link == no && transfer.first_byte_s < now_s)
+            .collect();
+        let bps =
+            (link.rate_bps(now_s) / active.len().max(1) as f64).min(link.profile.connection_bps());
         for (&fetch, transfer) in active.into_iter().filter(|_| bps > 0.0) {
             transfer.bits += bps * TICK.as_secs_f64().min(now_s - transfer.first_byte_s);
             let bytes = whole_bytes(transfer.bits);

@@ -15,13 +15,18 @@ pub struct Estimate {
 #[must_use]
 pub fn ratio(pairs: &[(f64, f64)]) -> Option<Estimate> {
     let of = |pick: &mut dyn FnMut(usize) -> usize| {
-        let (above, below) =
-            (0..pairs.len()).map(|at| pairs[pick(at)]).fold((0.0, 0.0), |sum, pair| (sum.0 + pair.0, sum.1 + pair.1));
+        let (above, below) = (0..pairs.len())
+            .map(|at| pairs[pick(at)])
+            .fold((0.0, 0.0), |sum, pair| (sum.0 + pair.0, sum.1 + pair.1));
         (below > 0.0).then(|| above / below)
     };
     let mut random = Random(0);
-    let mut resampled: Vec<f64> = (0..RESAMPLES).filter_map(|_| of(&mut |_| random.below(pairs.len()))).collect();
+    let mut resampled: Vec<f64> =
+        (0..RESAMPLES).filter_map(|_| of(&mut |_| random.below(pairs.len()))).collect();
     resampled.sort_by(f64::total_cmp);
     let tail = resampled.len() / 40;
-    Some(Estimate { value: of(&mut |at| at)?, interval: [*resampled.get(tail)?, *resampled.iter().nth_back(tail)?] })
+    Some(Estimate {
+        value: of(&mut |at| at)?,
+        interval: [*resampled.get(tail)?, *resampled.iter().nth_back(tail)?],
+    })
 }

@@ -12,7 +12,12 @@ impl Trace {
             end_s += seconds;
             (seconds >= 0.0 && mbps >= 0.0).then_some((end_s, mbps))
         };
-        steps.into_iter().map(step).collect::<Option<_>>().map(Self).filter(|trace| trace.mean_mbps().is_normal())
+        steps
+            .into_iter()
+            .map(step)
+            .collect::<Option<_>>()
+            .map(Self)
+            .filter(|trace| trace.mean_mbps().is_normal())
     }
 
     /// Reads lines of a time in seconds and Mbit/s, which hold until the next line. `#` begins a comment.
@@ -22,8 +27,11 @@ impl Trace {
             let (time, mbps) = line.split_once(char::is_whitespace)?;
             Some((time.parse().ok()?, mbps.trim().parse().ok()?))
         };
-        let lines =
-            text.lines().filter_map(|line| line.split('#').next()).map(str::trim).filter(|line| !line.is_empty());
+        let lines = text
+            .lines()
+            .filter_map(|line| line.split('#').next())
+            .map(str::trim)
+            .filter(|line| !line.is_empty());
         let points: Vec<(f64, f64)> = lines.map(point).collect::<Option<_>>()?;
         Self::new(points.windows(2).map(|pair| (pair[1].0 - pair[0].0, pair[0].1)))
     }
@@ -33,14 +41,17 @@ impl Trace {
     }
 
     pub(super) fn mean_mbps(&self) -> f64 {
-        let (_, megabits) =
-            self.0.iter().fold((0.0, 0.0), |(from_s, sum), (end_s, mbps)| (*end_s, sum + (end_s - from_s) * mbps));
+        let (_, megabits) = self.0.iter().fold((0.0, 0.0), |(from_s, sum), (end_s, mbps)| {
+            (*end_s, sum + (end_s - from_s) * mbps)
+        });
         megabits / self.length_s()
     }
 
     pub(super) fn mbps_at(&self, time_s: f64) -> f64 {
         let time_s = time_s % self.length_s();
-        self.0.get(self.0.partition_point(|(end_s, _)| *end_s <= time_s)).map_or(0.0, |(_, mbps)| *mbps)
+        self.0
+            .get(self.0.partition_point(|(end_s, _)| *end_s <= time_s))
+            .map_or(0.0, |(_, mbps)| *mbps)
     }
 
     pub(super) fn scaled(&self, factor: f64) -> Self {

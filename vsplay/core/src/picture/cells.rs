@@ -47,7 +47,8 @@ impl Cell {
         let (mut low, mut high) = ([u8::MAX; 3], [0; 3]);
         for pixel in pixels {
             for channel in 0..3 {
-                (low[channel], high[channel]) = (low[channel].min(pixel[channel]), high[channel].max(pixel[channel]));
+                (low[channel], high[channel]) =
+                    (low[channel].min(pixel[channel]), high[channel].max(pixel[channel]));
             }
         }
         let channel = (0..3).max_by_key(|channel| high[*channel] - low[*channel]).unwrap_or(0);
@@ -58,11 +59,16 @@ impl Cell {
             let is_set = !is_flat && is_high(pixel) == is_high(&pixels[0]);
             pattern |= u8::from(is_set) << bit;
             counts[usize::from(is_set)] += 1;
-            sums[usize::from(is_set)].iter_mut().zip(pixel).for_each(|(sum, value)| *sum += u16::from(*value));
+            sums[usize::from(is_set)]
+                .iter_mut()
+                .zip(pixel)
+                .for_each(|(sum, value)| *sum += u16::from(*value));
         }
         Self {
             pattern,
-            colors: [0, 1].map(|side| sums[side].map(|sum| u8::try_from(sum / counts[side].max(1)).unwrap_or(u8::MAX))),
+            colors: [0, 1].map(|side| {
+                sums[side].map(|sum| u8::try_from(sum / counts[side].max(1)).unwrap_or(u8::MAX))
+            }),
         }
     }
 
@@ -116,7 +122,11 @@ impl Canvas {
         let is_whole = out.len() - start <= bytes_max;
         if !is_whole {
             out.truncate(start);
-            let cell_bytes = if matches!(self.glyphs, Glyphs::Ascii) { ASCII_CELL_BYTES_MAX } else { CELL_BYTES_MAX };
+            let cell_bytes = if matches!(self.glyphs, Glyphs::Ascii) {
+                ASCII_CELL_BYTES_MAX
+            } else {
+                CELL_BYTES_MAX
+            };
             changes.sort_by_key(|(_, _, difference)| Reverse(*difference));
             changes.truncate(bytes_max.saturating_sub(RESET.len()) / cell_bytes);
             changes.sort_by_key(|(at, _, _)| *at);
@@ -146,7 +156,10 @@ impl Canvas {
                 out.push(ASCII_RAMP[usize::from(cell.colors[0][0] >> 4)]);
                 continue;
             };
-            for (side, code) in [b"\x1b[48", b"\x1b[38"].into_iter().enumerate().take(1 + usize::from(cell.pattern > 0))
+            for (side, code) in [b"\x1b[48", b"\x1b[38"]
+                .into_iter()
+                .enumerate()
+                .take(1 + usize::from(cell.pattern > 0))
             {
                 let color = cell.colors[side];
                 if pen[side].replace(color) == Some(color) {
@@ -161,7 +174,9 @@ impl Canvas {
                 }
                 out.push(b'm');
             }
-            out.extend_from_slice(patterns[usize::from(cell.pattern)].encode_utf8(&mut [0; 4]).as_bytes());
+            out.extend_from_slice(
+                patterns[usize::from(cell.pattern)].encode_utf8(&mut [0; 4]).as_bytes(),
+            );
         }
         if pen[0].is_some() {
             out.extend_from_slice(RESET);
@@ -175,20 +190,28 @@ fn nearest(rgb: [u8; 3]) -> (u8, Rgb) {
     let level = |value: u8| if value < 48 { 0 } else { ((value - 35) / 40).max(1) };
     let [r, g, b] = rgb.map(level);
     let cube = [r, g, b].map(|at| LEVELS[usize::from(at)]);
-    let mean = u8::try_from(rgb.iter().map(|value| u32::from(*value)).sum::<u32>() / 3).unwrap_or(u8::MAX);
+    let mean =
+        u8::try_from(rgb.iter().map(|value| u32::from(*value)).sum::<u32>() / 3).unwrap_or(u8::MAX);
     let step = mean.saturating_sub(3) / 10;
     let step = step.min(23);
     let grey = [8 + 10 * step; 3];
-    let distance =
-        |color: [u8; 3]| -> u32 { color.iter().zip(rgb).map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum() };
-    if distance(grey) < distance(cube) { (232 + step, grey) } else { (16 + 36 * r + 6 * g + b, cube) }
+    let distance = |color: [u8; 3]| -> u32 {
+        color.iter().zip(rgb).map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum()
+    };
+    if distance(grey) < distance(cube) {
+        (232 + step, grey)
+    } else {
+        (16 + 36 * r + 6 * g + b, cube)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
     fn nearest_indexed_colour_is_used() {
-        for (rgb, index) in [([0, 0, 0], 16), ([255, 255, 255], 231), ([255, 0, 0], 196), ([128, 128, 128], 244)] {
+        for (rgb, index) in
+            [([0, 0, 0], 16), ([255, 255, 255], 231), ([255, 0, 0], 196), ([128, 128, 128], 244)]
+        {
             assert_eq!(super::nearest(rgb).0, index, "{rgb:?}");
         }
     }

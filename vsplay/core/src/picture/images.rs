@@ -16,10 +16,21 @@ const BAYER: [[usize; 4]; 4] = [[0, 8, 2, 10], [12, 4, 14, 6], [3, 11, 1, 9], [1
 /// Replaces the last image. The terminal scales it to these cells.
 pub fn kitty(frame: &Frame, columns: u16, rows: u16, out: &mut Vec<u8>) {
     let text = STANDARD.encode(frame.pixels.as_flattened());
-    let mut keys = format!("a=T,f=24,i=1,p=1,C=1,s={},v={},c={columns},r={rows},", frame.width, frame.height());
+    let mut keys = format!(
+        "a=T,f=24,i=1,p=1,C=1,s={},v={},c={columns},r={rows},",
+        frame.width,
+        frame.height()
+    );
     let mut pieces = text.as_bytes().chunks(KITTY_PIECE_BYTES).peekable();
     while let Some(piece) = pieces.next() {
-        out.extend(format!("\x1b_G{}q=2,m={};", std::mem::take(&mut keys), u8::from(pieces.peek().is_some())).bytes());
+        out.extend(
+            format!(
+                "\x1b_G{}q=2,m={};",
+                std::mem::take(&mut keys),
+                u8::from(pieces.peek().is_some())
+            )
+            .bytes(),
+        );
         out.extend_from_slice(piece);
         out.extend_from_slice(END);
     }
@@ -32,7 +43,9 @@ pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
     for color in 0..COLORS {
         push_number(out, b"#", color);
         out.extend_from_slice(b";2");
-        for (level, levels) in [color / LEVELS[2] / LEVELS[1], color / LEVELS[2], color].into_iter().zip(LEVELS) {
+        for (level, levels) in
+            [color / LEVELS[2] / LEVELS[1], color / LEVELS[2], color].into_iter().zip(LEVELS)
+        {
             push_number(out, b";", level % levels * 100 / (levels - 1));
         }
     }
@@ -47,16 +60,20 @@ pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
             for y in 0..rows {
                 let threshold = BAYER[(no * 6 + y) % 4][x % 4] * 16 + 8;
                 let level = |channel: usize| {
-                    (usize::from(band[y * width + x][channel]) * (LEVELS[channel] - 1) + threshold) / 255
+                    (usize::from(band[y * width + x][channel]) * (LEVELS[channel] - 1) + threshold)
+                        / 255
                 };
-                let columns = &mut columns[(level(0) * LEVELS[1] + level(1)) * LEVELS[2] + level(2)];
+                let columns =
+                    &mut columns[(level(0) * LEVELS[1] + level(1)) * LEVELS[2] + level(2)];
                 match columns.last_mut() {
                     Some((last, bits)) if *last == x => *bits |= 1 << y,
                     _ => columns.push((x, 1 << y)),
                 }
             }
         }
-        for (color, columns) in columns.iter_mut().enumerate().filter(|(_, columns)| !columns.is_empty()) {
+        for (color, columns) in
+            columns.iter_mut().enumerate().filter(|(_, columns)| !columns.is_empty())
+        {
             push_number(out, b"#", color);
             let mut next = 0;
             for run in columns.chunk_by(|a, b| (a.0 + 1, a.1) == *b) {

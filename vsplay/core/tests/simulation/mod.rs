@@ -15,7 +15,8 @@ use vs_core::{
 };
 use vsplay_core::{
     event::{
-        BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, Generation, LogMessage, MediaSource,
+        BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, Generation,
+        LogMessage, MediaSource,
     },
     placement::Placement,
     player::Player,
@@ -135,13 +136,24 @@ pub(crate) struct Shown {
 
 fn segment(shape: TrackShape, no: u32) -> Segment {
     let chunk = |(i, bytes): (usize, usize)| {
-        let name = if shape.repeats { format!("{bytes}") } else { format!("{:?}{} {no} {i}", shape.kind, shape.name) };
-        ChunkRef { hash: Hash::of(name.as_bytes()), bytes: u32::try_from(bytes).expect("a chunk is small") }
+        let name = if shape.repeats {
+            format!("{bytes}")
+        } else {
+            format!("{:?}{} {no} {i}", shape.kind, shape.name)
+        };
+        ChunkRef {
+            hash: Hash::of(name.as_bytes()),
+            bytes: u32::try_from(bytes).expect("a chunk is small"),
+        }
     };
     Segment {
         start_us: u64::from(no) * shape.segment_s * 1_000_000,
         duration_us: shape.segment_s * 1_000_000,
-        chunks: chunk_lengths(shape.segment_bytes, CHUNK_BYTES_MAX).into_iter().enumerate().map(chunk).collect(),
+        chunks: chunk_lengths(shape.segment_bytes, CHUNK_BYTES_MAX)
+            .into_iter()
+            .enumerate()
+            .map(chunk)
+            .collect(),
     }
 }
 
@@ -150,7 +162,10 @@ fn parity(name: &str, stripes: u64, segments: &[Segment]) -> Vec<StripeParity> {
     let chunks: Vec<_> = segments.iter().flat_map(|segment| &segment.chunks).copied().collect();
     let longest = |data: &[ChunkRef]| data.iter().map(|chunk| chunk.bytes).max().expect("a chunk");
     let of = |(stripe, data): (u64, &[ChunkRef])| {
-        let computed = |i| ChunkRef { hash: Hash::of(format!("{name} {stripe} {i}").as_bytes()), bytes: longest(data) };
+        let computed = |i| ChunkRef {
+            hash: Hash::of(format!("{name} {stripe} {i}").as_bytes()),
+            bytes: longest(data),
+        };
         let chunks = (0..2).map(|i| if data.len() == 1 { data[0] } else { computed(i) }).collect();
         StripeParity { stripe, chunks }
     };
@@ -164,9 +179,17 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
     let (mut first_segment, mut stripes) = (0, 0);
     for (no, group) in (0..).zip(segments.chunks(shape.per_part)) {
         let segments = group.to_vec();
-        let parity = if scheme == SimScheme::Striped { parity(name, stripes, group) } else { vec![] };
+        let parity =
+            if scheme == SimScheme::Striped { parity(name, stripes, group) } else { vec![] };
         stripes += u64::try_from(parity.len()).expect("few");
-        parts.push(Part { track: name.to_owned(), index: no, first_segment, segments, parity, misplaced: vec![] });
+        parts.push(Part {
+            track: name.to_owned(),
+            index: no,
+            first_segment,
+            segments,
+            parity,
+            misplaced: vec![],
+        });
         first_segment += u32::try_from(group.len()).expect("few");
     }
     let name_part = |part: &Part| PartRef {
@@ -229,7 +252,11 @@ pub(crate) struct PlayerSim {
 }
 
 impl PlayerSim {
-    pub(crate) fn new(settings: PlayerSettings, shapes: &[TrackShape], nodes: Vec<SimNode>) -> Self {
+    pub(crate) fn new(
+        settings: PlayerSettings,
+        shapes: &[TrackShape],
+        nodes: Vec<SimNode>,
+    ) -> Self {
         Self::with(settings, shapes, nodes, SimScheme::Everywhere)
     }
 
@@ -240,7 +267,8 @@ impl PlayerSim {
         nodes: Vec<SimNode>,
         scheme: SimScheme,
     ) -> Self {
-        let named = shapes.iter().enumerate().map(|(i, shape)| track(*shape, &format!("t{i}"), scheme));
+        let named =
+            shapes.iter().enumerate().map(|(i, shape)| track(*shape, &format!("t{i}"), scheme));
         let (mut tracks, parts): (Vec<_>, Vec<_>) = named.unzip();
         let alternatives = tracks.split_off(shapes.len().min(2));
         let ids: Vec<_> = (1..=u64::try_from(nodes.len()).expect("few")).map(NodeId).collect();
@@ -251,14 +279,24 @@ impl PlayerSim {
             desired_state: DesiredState::In,
         };
         let count = u16::try_from(ids.len()).expect("few");
-        let slots = (0..8).map(|slot| (0..count.min(5)).map(|i| (slot + i) % count).collect()).collect();
-        let layout = Layout::new(Epoch(1), ids.iter().map(in_layout).collect(), slots).expect("valid");
-        let media = parts.iter().flatten().flat_map(|part: &Part| &part.segments).flat_map(|segment| &segment.chunks);
-        let parity = parts.iter().flatten().flat_map(|part| &part.parity).flat_map(|stripe| &stripe.chunks);
+        let slots =
+            (0..8).map(|slot| (0..count.min(5)).map(|i| (slot + i) % count).collect()).collect();
+        let layout =
+            Layout::new(Epoch(1), ids.iter().map(in_layout).collect(), slots).expect("valid");
+        let media = parts
+            .iter()
+            .flatten()
+            .flat_map(|part: &Part| &part.segments)
+            .flat_map(|segment| &segment.chunks);
+        let parity =
+            parts.iter().flatten().flat_map(|part| &part.parity).flat_map(|stripe| &stripe.chunks);
         let sizes = media.chain(parity).map(|chunk| (chunk.hash, u64::from(chunk.bytes))).collect();
         let groups = parts.iter().flatten().flat_map(|part| part.groups(AssetId(1), STRIPED));
         let placed = |group: ChunkGroup| {
-            group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect::<Vec<_>>()
+            group
+                .replica_locations(&layout)
+                .map(|(node, chunk)| (node, chunk.hash))
+                .collect::<Vec<_>>()
         };
         let stored = (scheme == SimScheme::Striped).then(|| groups.flat_map(placed).collect());
         let source = MediaSource {
@@ -335,7 +373,9 @@ impl PlayerSim {
             self.transfer();
             if self.outputs {
                 let consumed = std::mem::take(&mut self.unconsumed);
-                self.events.extend(consumed.into_iter().map(|(at, generation)| Event::Consumed { at, generation }));
+                self.events.extend(
+                    consumed.into_iter().map(|(at, generation)| Event::Consumed { at, generation }),
+                );
             }
             let mut events = std::mem::take(&mut self.events);
             events.push(Event::Tick);
@@ -354,11 +394,18 @@ impl PlayerSim {
         let held: u64 = self.verified.values().map(|hash| self.sizes[hash]).sum();
         assert!(held <= self.player.reserved_bytes(), "{held} bytes held");
         assert!(self.transfers.len() <= self.settings.concurrency, "too many in flight");
-        assert!(self.player.reserved_bytes() <= self.settings.memory_bytes_max, "over the memory cap");
+        assert!(
+            self.player.reserved_bytes() <= self.settings.memory_bytes_max,
+            "over the memory cap"
+        );
         let mut played_to = self.player.position();
         for shown in self.shown.iter().rev() {
             let end = Duration::from_micros(self.player.track(shown.track).duration_us);
-            assert!(played_to.min(end) <= shown.fed_to, "a gap in the picture before {played_to:?}: {:?}", self.shown);
+            assert!(
+                played_to.min(end) <= shown.fed_to,
+                "a gap in the picture before {played_to:?}: {:?}",
+                self.shown
+            );
             played_to = played_to.min(shown.from);
         }
     }
@@ -367,18 +414,27 @@ impl PlayerSim {
         for (id, node) in &self.nodes {
             let open = |(_, t): &(&FetchId, &mut Transfer)| t.node == *id && t.starts <= self.now;
             let mut active: Vec<_> = self.transfers.iter_mut().filter(open).collect();
-            let share = node.rate_bps / u64::from(self.ticks_per_s) / u64::try_from(active.len().max(1)).expect("few");
+            let share = node.rate_bps
+                / u64::from(self.ticks_per_s)
+                / u64::try_from(active.len().max(1)).expect("few");
             for (fetch, transfer) in &mut active {
                 let fetch = **fetch;
-                if self.stored.as_ref().is_some_and(|stored| !stored.contains(&(*id, transfer.hash)))
+                if self
+                    .stored
+                    .as_ref()
+                    .is_some_and(|stored| !stored.contains(&(*id, transfer.hash)))
                     && node.mode == NodeMode::Up
                 {
                     self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Absent });
                     continue;
                 }
                 match node.mode {
-                    NodeMode::Dead => self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Unavailable }),
-                    NodeMode::Empty => self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Absent }),
+                    NodeMode::Dead => self
+                        .events
+                        .push(Event::ChunkFailed { fetch, why: FetchFailure::Unavailable }),
+                    NodeMode::Empty => {
+                        self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Absent })
+                    }
                     NodeMode::Frozen => {}
                     NodeMode::Up | NodeMode::Corrupting => {
                         transfer.sent_bits += share;
@@ -388,7 +444,8 @@ impl PlayerSim {
                         } else if node.mode == NodeMode::Up {
                             self.events.push(Event::ChunkDone { fetch });
                         } else {
-                            self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Corrupt });
+                            self.events
+                                .push(Event::ChunkFailed { fetch, why: FetchFailure::Corrupt });
                         }
                     }
                 }
@@ -408,21 +465,32 @@ impl PlayerSim {
                 self.events.push(self.part(track, no));
             }
             Effect::FetchChunk { fetch, at, piece, hash, node } => {
-                assert!(!self.verified.contains_key(&piece), "fetched although buffered: {piece:?}");
+                assert!(
+                    !self.verified.contains_key(&piece),
+                    "fetched although buffered: {piece:?}"
+                );
                 self.asked.push((node, at));
                 let starts = self.now + self.nodes[&node].latency;
                 let total_bytes = self.sizes[&hash];
                 self.requested.insert(fetch, hash);
-                self.transfers.insert(fetch, Transfer { node, hash, total_bytes, sent_bits: 0, starts });
+                self.transfers
+                    .insert(fetch, Transfer { node, hash, total_bytes, sent_bits: 0, starts });
             }
             Effect::Rebuild { fetch, at, group, member, from } => {
                 let members: BTreeSet<_> = from.iter().map(|(member, _)| *member).collect();
                 let enough = if members.contains(&member) { 1 } else { group.data_count };
-                assert_eq!((from.len(), members.len()), (enough, enough), "as many as needed, and distinct");
+                assert_eq!(
+                    (from.len(), members.len()),
+                    (enough, enough),
+                    "as many as needed, and distinct"
+                );
                 let is_held = |(member, piece): &(usize, BufferKey)| {
                     self.verified.get(piece) == Some(&group.members[*member].hash)
                 };
-                assert!(from.iter().all(is_held), "rebuilt from chunks that are not held: {from:?}");
+                assert!(
+                    from.iter().all(is_held),
+                    "rebuilt from chunks that are not held: {from:?}"
+                );
                 let chunk = self.segment(at).chunks[at.chunk as usize];
                 assert_eq!(group.members[member], chunk, "another chunk is rebuilt");
                 self.rebuilt += 1;
@@ -433,21 +501,29 @@ impl PlayerSim {
                 self.cancelled += u64::from(self.transfers.remove(&fetch).is_some());
             }
             Effect::Restart { generation, position, tracks } => {
-                let videos = tracks.into_iter().filter(|track| self.player.track(*track).kind == TrackKind::Video);
-                self.shown = videos.map(|track| Shown { track, from: position, fed_to: position }).collect();
+                let videos = tracks
+                    .into_iter()
+                    .filter(|track| self.player.track(*track).kind == TrackKind::Video);
+                self.shown =
+                    videos.map(|track| Shown { track, from: position, fed_to: position }).collect();
                 self.generation = generation;
                 self.restarts.push(position);
                 self.fed.iter_mut().for_each(Vec::clear);
             }
             Effect::Feed { at, generation } => self.feed(at, generation),
             Effect::Release { piece } => {
-                assert!(self.verified.remove(&piece).is_some(), "released although not held: {piece:?}");
+                assert!(
+                    self.verified.remove(&piece).is_some(),
+                    "released although not held: {piece:?}"
+                );
             }
             Effect::Ping { node } => self.events.push(match self.nodes[&node].mode {
                 NodeMode::Dead | NodeMode::Frozen => Event::PingFailed { node },
                 _ => Event::Pong { node, latency: self.nodes[&node].latency },
             }),
-            Effect::ReloadPlacement => self.events.push(Event::PlacementReloaded(self.newer.take().map(Box::new))),
+            Effect::ReloadPlacement => {
+                self.events.push(Event::PlacementReloaded(self.newer.take().map(Box::new)))
+            }
             Effect::Switch { track, from } => {
                 assert!(from >= self.player.position(), "a switch in the past");
                 self.fed[track].clear();
@@ -470,7 +546,10 @@ impl PlayerSim {
 
     fn feed(&mut self, at: ChunkIndex, generation: Generation) {
         assert_eq!(generation, self.generation, "fed from an old position");
-        assert!(self.verified.contains_key(&BufferKey::Media(at)), "fed without being verified: {at:?}");
+        assert!(
+            self.verified.contains_key(&BufferKey::Media(at)),
+            "fed without being verified: {at:?}"
+        );
         let fed = &mut self.fed[at.track];
         if let Some(last) = fed.last() {
             let next = (last.segment, last.chunk + 1) == (at.segment, at.chunk);
@@ -484,17 +563,29 @@ impl PlayerSim {
         if self.player.track(at.track).kind == TrackKind::Video {
             let segment = self.segment(at);
             let [start, end] = [at.chunk, at.chunk + 1].map(|chunks| {
-                let bytes: u64 = segment.chunks[..chunks as usize].iter().map(|chunk| u64::from(chunk.bytes)).sum();
-                Duration::from_micros(segment.start_us + segment.duration_us * bytes / segment.bytes())
+                let bytes: u64 = segment.chunks[..chunks as usize]
+                    .iter()
+                    .map(|chunk| u64::from(chunk.bytes))
+                    .sum();
+                Duration::from_micros(
+                    segment.start_us + segment.duration_us * bytes / segment.bytes(),
+                )
             });
-            let shown = self.shown.iter_mut().rfind(|shown| shown.track == at.track).expect("a track that is shown");
+            let shown = self
+                .shown
+                .iter_mut()
+                .rfind(|shown| shown.track == at.track)
+                .expect("a track that is shown");
             assert!(start <= shown.fed_to + HALF_A_FRAME, "a gap between {shown:?} and {at:?}");
             shown.fed_to = shown.fed_to.max(end);
         }
     }
 
     fn segment(&self, at: ChunkIndex) -> &Segment {
-        let part = self.parts[at.track].iter().rfind(|part| part.first_segment <= at.segment).expect("there");
+        let part = self.parts[at.track]
+            .iter()
+            .rfind(|part| part.first_segment <= at.segment)
+            .expect("there");
         &part.segments[(at.segment - part.first_segment) as usize]
     }
 
@@ -504,7 +595,9 @@ impl PlayerSim {
 
     /// Whether every chunk of every track was fed.
     pub(crate) fn fed_all(&self) -> bool {
-        let chunks = |parts: &Vec<Part>| parts.iter().flat_map(|p| &p.segments).map(|s| s.chunks.len()).sum::<usize>();
+        let chunks = |parts: &Vec<Part>| {
+            parts.iter().flat_map(|p| &p.segments).map(|s| s.chunks.len()).sum::<usize>()
+        };
         self.parts.iter().zip(&self.fed).all(|(parts, fed)| chunks(parts) == fed.len())
     }
 }

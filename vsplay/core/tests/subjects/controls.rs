@@ -15,7 +15,10 @@ fn speed_scales_the_time_within_its_limits() {
         let mut sim = with_audio(PlayerSettings::default(), fast(3));
         sim.send(Event::Speed(speed));
         let report = sim.complete();
-        assert_eq!((sim.now.as_secs(), report.played_ms, report.rebuffer_count), (takes_s, 120_000, 0));
+        assert_eq!(
+            (sim.now.as_secs(), report.played_ms, report.rebuffer_count),
+            (takes_s, 120_000, 0)
+        );
     }
 }
 
@@ -25,7 +28,10 @@ fn the_position_is_what_was_heard_while_it_plays() {
     sim.run(s(5));
     for heard in [s(4), s(6)] {
         sim.send(Event::Heard(heard));
-        assert_eq!((sim.player.position(), u128::from(sim.report().played_ms)), (heard, heard.as_millis()));
+        assert_eq!(
+            (sim.player.position(), u128::from(sim.report().played_ms)),
+            (heard, heard.as_millis())
+        );
     }
     sim.send(Event::Heard(s(100)));
     assert!(sim.player.position() <= s(40), "not beyond the buffer");
@@ -53,7 +59,10 @@ fn prefetch_holds_only_the_start_and_then_plays_at_once() {
     sim.run(s(100));
     assert_eq!((sim.report().bytes_fetched, sim.views, sim.fed.concat()), (5_160_000, 0, vec![]));
     sim.send(Event::Resume);
-    assert_eq!((sim.player.state(), sim.player.position(), sim.views), (PlaybackState::Playing, s(0), 1));
+    assert_eq!(
+        (sim.player.state(), sim.player.position(), sim.views),
+        (PlaybackState::Playing, s(0), 1)
+    );
     assert_eq!((sim.complete().bytes_fetched, sim.fed_all()), (12 * 5_160_000, true));
 }
 
@@ -61,8 +70,12 @@ fn prefetch_holds_only_the_start_and_then_plays_at_once() {
 fn a_seek_back_makes_room_when_memory_is_full() {
     for scheme in [SimScheme::Everywhere, SimScheme::Striped] {
         let settings = PlayerSettings { memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
-        let mut sim =
-            PlayerSim::with(settings, &[TrackShape { segment_bytes: 30_000_000, ..VIDEO }, AUDIO], fast(5), scheme);
+        let mut sim = PlayerSim::with(
+            settings,
+            &[TrackShape { segment_bytes: 30_000_000, ..VIDEO }, AUDIO],
+            fast(5),
+            scheme,
+        );
         sim.run(s(25));
         sim.send(Event::Seek(s(19)));
         assert_eq!(sim.complete().rebuffer_count, 0);
@@ -74,7 +87,8 @@ fn a_track_whose_manifest_comes_late_finds_room() {
     let settings = PlayerSettings { memory_bytes_max: 32 << 20, ..PlayerSettings::default() };
     // 16 of these chunks fill the memory exactly
     let video = TrackShape { segment_bytes: 16 << 20, ..VIDEO };
-    let mut sim = PlayerSim::new(settings, &[video, AUDIO, TrackShape { name: "a1", ..AUDIO }], fast(1));
+    let mut sim =
+        PlayerSim::new(settings, &[video, AUDIO, TrackShape { name: "a1", ..AUDIO }], fast(1));
     sim.run(s(1));
     sim.metadata = false;
     sim.send(Event::Select(TrackKind::Audio, Some(2)));
@@ -85,7 +99,8 @@ fn a_track_whose_manifest_comes_late_finds_room() {
 
 #[test]
 fn what_is_played_after_a_seek_is_not_fetched_again() {
-    let mut sim = with_audio(PlayerSettings { concurrency: 1, ..PlayerSettings::default() }, fast(1));
+    let mut sim =
+        with_audio(PlayerSettings { concurrency: 1, ..PlayerSettings::default() }, fast(1));
     sim.run(s(3));
     // the only fetch is busy while the first segment is played and released
     sim.node(1).rate_bps = 1_000_000;
@@ -99,7 +114,11 @@ fn what_is_played_after_a_seek_is_not_fetched_again() {
 fn film(length_s: u32) -> PlayerSim {
     // about 512 chunks to a part, as in real manifests
     let shapes = ladder(length_s, [10; 3]).map(|shape| TrackShape { per_part: 170, ..shape });
-    PlayerSim::new(PlayerSettings { adapts_quality: true, ..PlayerSettings::default() }, &shapes, fast(3))
+    PlayerSim::new(
+        PlayerSettings { adapts_quality: true, ..PlayerSettings::default() },
+        &shapes,
+        fast(3),
+    )
 }
 
 #[test]
@@ -109,7 +128,10 @@ fn held_bytes_are_level_over_two_hours_of_switches() {
     for minute in 0..120 {
         sim.send(Event::ScreenLines([1080, 360, 720][minute % 3]));
         sim.run(s(60));
-        assert!(sim.player.reserved_bytes() <= 4 * 5_160_000, "the buffer and one segment, in minute {minute}");
+        assert!(
+            sim.player.reserved_bytes() <= 4 * 5_160_000,
+            "the buffer and one segment, in minute {minute}"
+        );
     }
     let report = sim.complete();
     assert_eq!((report.switches, report.rebuffer_count, report.played_ms), (119, 0, 7_200_000));

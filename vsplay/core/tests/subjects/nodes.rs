@@ -11,7 +11,8 @@ use crate::{
 
 /// The nodes that are asked, in order. Each is given as Mbit/s and ms.
 fn asked(settings: PlayerSettings, nodes: [(u64, u64); 3]) -> Vec<u64> {
-    let mut sim = with_audio(settings, nodes.map(|(mbps, ms)| SimNode::new(mbps * 1_000_000, ms)).into());
+    let mut sim =
+        with_audio(settings, nodes.map(|(mbps, ms)| SimNode::new(mbps * 1_000_000, ms)).into());
     assert_eq!(sim.complete().rebuffer_count, 0, "{nodes:?} {:?}", sim.notes);
     sim.asked.iter().map(|(node, _)| node.0).collect()
 }
@@ -25,12 +26,18 @@ fn percent(asked: &[u64], node: u64) -> usize {
 fn each_scheduler_follows_its_rule() {
     // 1 has the best score, 2 delivers a chunk soonest
     let by = |scheduler, seed| {
-        asked(PlayerSettings { scheduler, seed, ..PlayerSettings::default() }, [(20, 1), (100, 200), (5, 200)])
+        asked(
+            PlayerSettings { scheduler, seed, ..PlayerSettings::default() },
+            [(20, 1), (100, 200), (5, 200)],
+        )
     };
     let turns = by(Scheduler::RoundRobin, 0);
     assert!(turns.windows(2).all(|pair| pair[1] == pair[0] % 3 + 1), "{turns:?}");
     let [random, again, other] = [1, 1, 2].map(|seed| by(Scheduler::Random, seed));
-    assert!(random == again && random != other && (1..=3).all(|node| percent(&random, node) > 15), "{random:?}");
+    assert!(
+        random == again && random != other && (1..=3).all(|node| percent(&random, node) > 15),
+        "{random:?}"
+    );
     let (score, smart) = (by(Scheduler::Score, 0), by(Scheduler::Smart, 0));
     assert!(percent(&score, 1) > 90, "{score:?}");
     assert!(percent(&smart, 2) > 50 && percent(&smart, 3) < 15, "{smart:?}");
@@ -39,8 +46,10 @@ fn each_scheduler_follows_its_rule() {
 #[test]
 fn cost_counts_before_zone_and_the_deadline_before_both() {
     let near = PlayerSettings { zone: Some("z3".into()), ..PlayerSettings::default() };
-    let cheap =
-        PlayerSettings { costs_per_gib: vec![("z3".into(), 0.1), (NodeId(1).to_string(), 0.1)], ..near.clone() };
+    let cheap = PlayerSettings {
+        costs_per_gib: vec![("z3".into(), 0.1), (NodeId(1).to_string(), 0.1)],
+        ..near.clone()
+    };
     for (settings, node) in [(near, 3), (cheap, 2)] {
         assert_eq!(percent(&asked(settings.clone(), [(100, 5), (30, 5), (30, 5)]), node), 100);
         let too_slow = asked(settings, [(100, 5), (1, 5), (1, 5)]);
@@ -51,7 +60,8 @@ fn cost_counts_before_zone_and_the_deadline_before_both() {
 #[test]
 fn a_node_left_out_by_hand_is_asked_only_when_no_other_is_left() {
     for scheduler in Scheduler::ALL {
-        let mut sim = with_audio(PlayerSettings { scheduler, ..PlayerSettings::default() }, fast(2));
+        let mut sim =
+            with_audio(PlayerSettings { scheduler, ..PlayerSettings::default() }, fast(2));
         sim.send(Event::Exclude(NodeId(1), true));
         sim.run(s(40));
         assert!(sim.asked.iter().all(|(node, _)| *node == NodeId(2)), "{scheduler:?}");
@@ -107,7 +117,11 @@ fn a_slow_fetch_is_replaced_where_no_race_is_affordable() {
         let mut sim = PlayerSim::new(PlayerSettings::default(), &ladder(30, [10; 3])[..2], fast(3));
         sim.node(slow).rate_bps = 400_000;
         let report = sim.complete();
-        assert!(sim.now < s(32) && report.rebuffer_count == 0 && report.hedges > 0, "{:?} {report:?}", sim.now);
+        assert!(
+            sim.now < s(32) && report.rebuffer_count == 0 && report.hedges > 0,
+            "{:?} {report:?}",
+            sim.now
+        );
     }
 }
 
@@ -124,13 +138,19 @@ fn hedges_cost_at_most_five_percent_however_often_they_would_help() {
         for _ in 0..4_000 {
             sim.nodes.values_mut().for_each(|node| node.rate_bps = 40_000_000);
             let downloads = sim.player.snapshot(sim.now).downloads;
-            if let Some(oldest) = downloads.first().filter(|fetch| !fetch.done && fetch.received_bytes > 500_000) {
+            if let Some(oldest) =
+                downloads.first().filter(|fetch| !fetch.done && fetch.received_bytes > 500_000)
+            {
                 sim.node(oldest.node.0).rate_bps = 1_000_000;
             }
             sim.run(s(1) / 10);
         }
-        let (report, film) = (sim.complete(), sim.player.track(0).bytes + sim.player.track(1).bytes);
-        assert!((film * 102..=film * 105).contains(&(report.bytes_fetched * 100)), "{scheme:?} {film} {report:?}");
+        let (report, film) =
+            (sim.complete(), sim.player.track(0).bytes + sim.player.track(1).bytes);
+        assert!(
+            (film * 102..=film * 105).contains(&(report.bytes_fetched * 100)),
+            "{scheme:?} {film} {report:?}"
+        );
     }
 }
 

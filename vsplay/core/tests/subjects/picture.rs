@@ -20,7 +20,8 @@ fn frame(width: usize, height: usize, pixel: impl Fn(usize, usize) -> Rgb) -> Fr
 }
 
 fn noise(x: usize, y: usize) -> Rgb {
-    let [red, green, blue, ..] = ((x * 1_009 + y + 1) as u64).pow(2).wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes();
+    let [red, green, blue, ..] =
+        ((x * 1_009 + y + 1) as u64).pow(2).wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes();
     [red, green, blue]
 }
 
@@ -34,7 +35,8 @@ fn take_char(text: &mut &str) -> Option<char> {
 
 fn take_numbers(text: &mut &str) -> Vec<usize> {
     let numbers;
-    (numbers, *text) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != ';').unwrap_or(text.len()));
+    (numbers, *text) =
+        text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != ';').unwrap_or(text.len()));
     numbers.split_terminator(';').map(|number| number.parse().expect("a number")).collect()
 }
 
@@ -56,7 +58,8 @@ struct Screen {
 
 impl Screen {
     fn new(size: (usize, usize), palette: Palette) -> Self {
-        let blocks = Glyphs::Blocks((FIRST_GLYPH..).take(1 << (size.0 * size.1)).collect::<Vec<_>>().leak());
+        let blocks =
+            Glyphs::Blocks((FIRST_GLYPH..).take(1 << (size.0 * size.1)).collect::<Vec<_>>().leak());
         let glyphs = if size == (1, 1) { Glyphs::Ascii } else { blocks };
         Self { canvas: Canvas::new(glyphs, palette, ORIGIN), size, cells: BTreeMap::new() }
     }
@@ -65,7 +68,11 @@ impl Screen {
     fn scene(&self, seed: usize) -> Frame {
         let (across, down) = self.size;
         frame(COLUMNS * across, ROWS * down, |x, y| {
-            cube(usize::from(noise(x / across / 2 + seed, y / down)[usize::from(noise(x, y)[0] % 2)]) % 216)
+            cube(
+                usize::from(
+                    noise(x / across / 2 + seed, y / down)[usize::from(noise(x, y)[0] % 2)],
+                ) % 216,
+            )
         })
     }
 
@@ -74,7 +81,8 @@ impl Screen {
         let mut out = Vec::new();
         let is_whole = self.canvas.draw(frame, bytes_max, &mut out);
         assert!(out.len() <= bytes_max);
-        let (mut text, mut cursor, mut pen) = (str::from_utf8(&out).expect("text"), (0, 0), [None; 2]);
+        let (mut text, mut cursor, mut pen) =
+            (str::from_utf8(&out).expect("text"), (0, 0), [None; 2]);
         while let Some(glyph) = take_char(&mut text) {
             if glyph != '\x1b' {
                 assert!(cursor.0 < COLUMNS && cursor.1 < ROWS, "outside the area");
@@ -88,7 +96,9 @@ impl Screen {
                 (&[side @ (38 | 48), 2, r, g, b], Some('m')) => {
                     pen[usize::from(side == 38)] = Some([r, g, b].map(byte))
                 }
-                (&[side @ (38 | 48), 5, index], Some('m')) => pen[usize::from(side == 38)] = Some(cube(index - 16)),
+                (&[side @ (38 | 48), 5, index], Some('m')) => {
+                    pen[usize::from(side == 38)] = Some(cube(index - 16))
+                }
                 ([], Some('m')) => pen = [None; 2],
                 other => panic!("unknown: {other:?}"),
             }
@@ -101,7 +111,8 @@ impl Screen {
         let (across, down) = self.size;
         frame(COLUMNS * across, ROWS * down, |x, y| {
             let (glyph, pen) = self.cells[&(x / across, y / down)];
-            pen[(glyph as usize - FIRST_GLYPH as usize) >> (y % down * across + x % across) & 1].expect("a colour")
+            pen[(glyph as usize - FIRST_GLYPH as usize) >> (y % down * across + x % across) & 1]
+                .expect("a colour")
         })
     }
 }
@@ -113,7 +124,10 @@ fn cells_reach_the_frame_within_any_budget_and_then_rest() {
             let mut screen = Screen::new(size, palette);
             for (bytes_max, updates) in [(300, 12), (9_999, 1), (60, 60)] {
                 let scene = screen.scene(bytes_max);
-                assert!((0..updates).any(|_| screen.draw(&scene, bytes_max).0), "{size:?} {palette:?} {bytes_max}");
+                assert!(
+                    (0..updates).any(|_| screen.draw(&scene, bytes_max).0),
+                    "{size:?} {palette:?} {bytes_max}"
+                );
                 assert_eq!(screen.shown(), scene, "{size:?} {palette:?}");
                 assert_eq!(screen.draw(&scene, bytes_max), (true, 0));
             }
@@ -137,7 +151,10 @@ fn a_slow_fade_is_followed_and_the_most_wrong_cell_goes_first() {
 fn ascii_shows_brightness_without_colours() {
     let mut screen = Screen::new((1, 1), Palette::None);
     screen.draw(&frame(3, 1, |x, _| [[0, 128, 255][x]; 3]), 99);
-    assert_eq!(screen.cells.into_values().collect::<Vec<_>>(), [' ', '=', '@'].map(|glyph| (glyph, [None; 2])));
+    assert_eq!(
+        screen.cells.into_values().collect::<Vec<_>>(),
+        [' ', '=', '@'].map(|glyph| (glyph, [None; 2]))
+    );
 }
 
 #[test]
@@ -147,24 +164,38 @@ fn kitty_pieces_decode_to_the_frame() {
         let (image, mut out, mut bytes) = (frame(width, height, noise), Vec::new(), Vec::new());
         kitty(&image, 20, 7, &mut out);
         for piece in str::from_utf8(&out).expect("text").split_terminator("\x1b\\") {
-            let (keys, data) = piece.strip_prefix("\x1b_G").and_then(|piece| piece.split_once(';')).expect("a command");
+            let (keys, data) = piece
+                .strip_prefix("\x1b_G")
+                .and_then(|piece| piece.split_once(';'))
+                .expect("a command");
             let has = |wanted: &str| keys.split(',').any(|key| key == wanted);
-            assert_eq!(format!("a=T f=24 s={width} v={height} c=20 r=7").split(' ').all(has), bytes.is_empty());
+            assert_eq!(
+                format!("a=T f=24 s={width} v={height} c=20 r=7").split(' ').all(has),
+                bytes.is_empty()
+            );
             bytes.extend(STANDARD.decode(data).expect("base64"));
-            assert!(data.len() <= 4096 && has(if bytes.len() < width * height * 3 { "m=1" } else { "m=0" }));
+            assert!(
+                data.len() <= 4096
+                    && has(if bytes.len() < width * height * 3 { "m=1" } else { "m=0" })
+            );
         }
         assert_eq!(bytes, image.pixels.as_flattened());
     }
 }
 
 fn decode_sixel(text: &str) -> Frame {
-    let mut text = text.strip_prefix("\x1bP0;1q\"").and_then(|text| text.strip_suffix("\x1b\\")).expect("an image");
+    let mut text = text
+        .strip_prefix("\x1bP0;1q\"")
+        .and_then(|text| text.strip_suffix("\x1b\\"))
+        .expect("an image");
     let [1, 1, width, height] = take_numbers(&mut text)[..] else { panic!("no size") };
     let (mut palette, mut pixels) = (BTreeMap::new(), BTreeMap::new());
     let (mut x, mut y, mut color, mut repeat) = (0, 0, [0; 3], 1);
     while let Some(command) = take_char(&mut text) {
         match (command, &take_numbers(&mut text)[..]) {
-            ('#', &[no @ 0..256, 2, r, g, b]) => drop(palette.insert(no, [r, g, b].map(|part| byte(part * 255 / 100)))),
+            ('#', &[no @ 0..256, 2, r, g, b]) => {
+                drop(palette.insert(no, [r, g, b].map(|part| byte(part * 255 / 100))))
+            }
             ('#', [no]) => color = palette[no],
             ('!', &[count]) => repeat = count,
             ('$', []) => x = 0,
@@ -184,8 +215,10 @@ fn decode_sixel(text: &str) -> Frame {
 
 #[test]
 fn sixels_decode_to_the_frame_within_a_step_of_the_palette() {
-    let (image, mut out) =
-        (frame(53, 20, |x, y| if (10..20).contains(&x) { [255, 0, 255] } else { noise(x, y) }), Vec::new());
+    let (image, mut out) = (
+        frame(53, 20, |x, y| if (10..20).contains(&x) { [255, 0, 255] } else { noise(x, y) }),
+        Vec::new(),
+    );
     sixel(&image, &mut out);
     let shown = decode_sixel(str::from_utf8(&out).expect("text"));
     assert_eq!((shown.width, shown.height(), shown.pixels[15]), (53, 20, [255, 0, 255]));

@@ -13,7 +13,8 @@ const UNALIGNED: [u32; 3] = [10, 6, 4];
 
 fn adaptive(segments_s: [u32; 3], kbps: u64) -> PlayerSim {
     let settings = PlayerSettings { adapts_quality: true, ..PlayerSettings::default() };
-    let mut sim = PlayerSim::new(settings, &ladder(360, segments_s), vec![SimNode::new(kbps * 1_000, 10)]);
+    let mut sim =
+        PlayerSim::new(settings, &ladder(360, segments_s), vec![SimNode::new(kbps * 1_000, 10)]);
     sim.ticks_per_s = 20;
     sim
 }
@@ -34,18 +35,33 @@ fn quality_follows_a_step_down_and_up_without_a_stall() {
             assert_eq!(lines(&sim), [1080, low], "{segments_s:?} {:?}", sim.notes);
             sim.node(1).rate_bps = 20_000_000;
             sim.run(s(60));
-            assert!(lines(&sim)[1..].is_sorted() && lines(&sim).ends_with(&[1080]), "{:?}", sim.notes);
+            assert!(
+                lines(&sim)[1..].is_sorted() && lines(&sim).ends_with(&[1080]),
+                "{:?}",
+                sim.notes
+            );
             let report = sim.complete();
-            assert_eq!((report.rebuffer_count, sim.restarts.len()), (0, 1), "{kbps} {:?}", sim.notes);
+            assert_eq!(
+                (report.rebuffer_count, sim.restarts.len()),
+                (0, 1),
+                "{kbps} {:?}",
+                sim.notes
+            );
             // one choice may be overtaken by a lower one before it is shown
-            assert!((report.switches..=report.switches + 1).contains(&(sim.shown.len() as u64)), "{:?}", sim.notes);
+            assert!(
+                (report.switches..=report.switches + 1).contains(&(sim.shown.len() as u64)),
+                "{:?}",
+                sim.notes
+            );
         }
     }
 }
 
 #[test]
 fn a_rate_that_wavers_around_a_rung_does_not_flap() {
-    for (segments_s, kbps) in [(ALIGNED, 2_660), (UNALIGNED, 2_660), (ALIGNED, 5_160), (UNALIGNED, 5_160)] {
+    for (segments_s, kbps) in
+        [(ALIGNED, 2_660), (UNALIGNED, 2_660), (ALIGNED, 5_160), (UNALIGNED, 5_160)]
+    {
         let mut sim = adaptive(segments_s, kbps);
         for permille in [750, 1_250].repeat(25) {
             sim.node(1).rate_bps = kbps * permille;
@@ -61,9 +77,17 @@ fn a_first_segment_that_takes_too_long_is_given_up() {
     let mut sim = adaptive(ALIGNED, 1_500);
     // it would take 27 s
     sim.run(s(15));
-    assert_eq!((sim.player.state(), lines(&sim)), (PlaybackState::Playing, vec![360]), "{:?}", sim.notes);
+    assert_eq!(
+        (sim.player.state(), lines(&sim)),
+        (PlaybackState::Playing, vec![360]),
+        "{:?}",
+        sim.notes
+    );
     let report = sim.complete();
-    assert!(report.rebuffer_count == 0 && (1..500_000).contains(&report.bytes_wasted), "{report:?}");
+    assert!(
+        report.rebuffer_count == 0 && (1..500_000).contains(&report.bytes_wasted),
+        "{report:?}"
+    );
 }
 
 #[test]

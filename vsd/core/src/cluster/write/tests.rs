@@ -72,7 +72,16 @@ impl WriteSimulation {
         let layout = layout(desired_states);
         let write = GroupWrite::new(group, &layout, &layout);
         let (open, held) = (BTreeMap::new(), BTreeMap::new());
-        Self { layout, nodes, write, now: Duration::ZERO, puts: Vec::new(), open, held, stored: None }
+        Self {
+            layout,
+            nodes,
+            write,
+            now: Duration::ZERO,
+            puts: Vec::new(),
+            open,
+            held,
+            stored: None,
+        }
     }
 
     fn node(&self, id: NodeId) -> &Node {
@@ -107,18 +116,37 @@ impl WriteSimulation {
             prop_assert_eq!(group.member_at(place), put.member);
             prop_assert_eq!(self.puts.iter().filter(|other| other.node == put.node).count(), 1);
         } else {
-            let desired = self.layout.nodes.iter().find(|node| node.id == put.node).map(|node| node.desired_state);
-            prop_assert_eq!((self.node(put.node).state(self.now), desired), (NodeState::Up, Some(DesiredState::In)));
+            let desired = self
+                .layout
+                .nodes
+                .iter()
+                .find(|node| node.id == put.node)
+                .map(|node| node.desired_state);
+            prop_assert_eq!(
+                (self.node(put.node).state(self.now), desired),
+                (NodeState::Up, Some(DesiredState::In))
+            );
         }
-        prop_assert!(!self.open.contains_key(&put.node), "another member may still be written there");
-        let latency =
-            if self.node(put.node).answer.is_some() { self.node(put.node).latency } else { PUT_TIMEOUT * 100 };
+        prop_assert!(
+            !self.open.contains_key(&put.node),
+            "another member may still be written there"
+        );
+        let latency = if self.node(put.node).answer.is_some() {
+            self.node(put.node).latency
+        } else {
+            PUT_TIMEOUT * 100
+        };
         self.open.insert(put.node, (self.now + latency, put.member));
         Ok(())
     }
 
     fn answer(&mut self) {
-        let due: Vec<_> = self.open.iter().filter(|(_, (at, _))| *at <= self.now).map(|(node, _)| *node).collect();
+        let due: Vec<_> = self
+            .open
+            .iter()
+            .filter(|(_, (at, _))| *at <= self.now)
+            .map(|(node, _)| *node)
+            .collect();
         for node in due {
             let (_, member) = self.open.remove(&node).expect("listed");
             let answer = self.node(node).answer.clone().expect("it answers");
@@ -143,14 +171,22 @@ impl WriteSimulation {
         let (mut holders, mut is_missing) = (Vec::new(), false);
         for (at, place) in locations.iter().enumerate() {
             let member = group.member_at(at);
-            let entries: Vec<_> = misplaced.iter().filter(|entry| entry.location == *place).collect();
-            prop_assert_eq!(entries.len(), usize::from(!self.holds(*place, member)), "exactly what the place lacks");
+            let entries: Vec<_> =
+                misplaced.iter().filter(|entry| entry.location == *place).collect();
+            prop_assert_eq!(
+                entries.len(),
+                usize::from(!self.holds(*place, member)),
+                "exactly what the place lacks"
+            );
             let holder = entries.first().map_or(Some(*place), |entry| entry.handoff);
             prop_assert!(entries.iter().all(|entry| entry.chunk == group.members[member].hash));
             prop_assert!(holder.is_none_or(|holder| self.holds(holder, member)));
             is_missing |= holder.is_none();
             let somewhere = self.held.keys().any(|node| self.holds(*node, member));
-            prop_assert!(holder.is_some() || !somewhere || !group.is_stripe(), "missing but durable");
+            prop_assert!(
+                holder.is_some() || !somewhere || !group.is_stripe(),
+                "missing but durable"
+            );
             holders.extend(holder);
         }
         prop_assert!(misplaced.iter().all(|entry| locations.contains(&entry.location)));
@@ -161,7 +197,10 @@ impl WriteSimulation {
         prop_assert!(waited <= STRAGGLER_MAX);
         for node in self.others().filter(|_| is_missing && waited < STRAGGLER_MAX) {
             let asked = self.puts.iter().any(|put| put.node == node);
-            prop_assert!(asked || self.node(node).state(self.now) != NodeState::Up, "{node} could have been a handoff");
+            prop_assert!(
+                asked || self.node(node).state(self.now) != NodeState::Up,
+                "{node} could have been a handoff"
+            );
         }
         Ok(())
     }
@@ -171,20 +210,30 @@ impl WriteSimulation {
         let group = self.write.group();
         let locations = self.layout.nodes_for(&group.key, group.width);
         let up = |node: &NodeId| self.node(*node).state(self.now) == NodeState::Up;
-        let able =
-            locations.iter().copied().chain(self.others().filter(up)).filter(|node| self.node(*node).would_answer());
+        let able = locations
+            .iter()
+            .copied()
+            .chain(self.others().filter(up))
+            .filter(|node| self.node(*node).would_answer());
         prop_assert!(able.count() < error.quorum);
         prop_assert_eq!(error.quorum, group.write_quorum(self.layout.width()));
         prop_assert!(error.stored < error.quorum);
         let missing: Vec<_> = error.missing.iter().map(|(node, _)| *node).collect();
-        prop_assert!(locations.iter().all(|place| self.held.contains_key(place) != missing.contains(place)));
+        prop_assert!(
+            locations.iter().all(|place| self.held.contains_key(place) != missing.contains(place))
+        );
         Ok(())
     }
 
     fn others(&self) -> impl Iterator<Item = NodeId> + '_ {
         let group = self.write.group();
         let locations = self.layout.nodes_for(&group.key, group.width);
-        let nodes = self.layout.nodes.iter().filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
+        let nodes = self
+            .layout
+            .nodes
+            .iter()
+            .filter(|node| node.desired_state == DesiredState::In)
+            .map(|node| node.id);
         nodes.filter(move |node| !locations.contains(node))
     }
 }
@@ -218,7 +267,10 @@ fn node() -> impl Strategy<Value = Node> {
 }
 
 fn group() -> impl Strategy<Value = ChunkGroup> {
-    prop_oneof![(1u8..=5).prop_map(|copies| ChunkGroup::replicated(chunk(0), copies)), (1usize..=3).prop_map(stripe)]
+    prop_oneof![
+        (1u8..=5).prop_map(|copies| ChunkGroup::replicated(chunk(0), copies)),
+        (1usize..=3).prop_map(stripe)
+    ]
 }
 
 fn desired() -> impl Strategy<Value = DesiredState> {
@@ -264,7 +316,9 @@ fn handoffs_of_a_down_node_spread_over_all_others() {
     for n in 0..700 {
         let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(n), 3), &layout, &layout);
         let state = |node| if node == NodeId(1) { NodeState::Down } else { NodeState::Up };
-        let WriteStep::Wait { puts, .. } = write.next(Duration::ZERO, state) else { panic!("nothing is sent") };
+        let WriteStep::Wait { puts, .. } = write.next(Duration::ZERO, state) else {
+            panic!("nothing is sent")
+        };
         *handoff_counts.entry(puts[0].node).or_default() += 1;
     }
     assert_eq!(handoff_counts.len(), 9, "{handoff_counts:?}");
@@ -290,7 +344,11 @@ fn late_answer_replaces_the_handoff() {
     let WriteStep::Wait { puts, .. } = write.next(until, up) else { panic!("no handoff") };
     assert_eq!((puts.len(), puts[0].member), (1, 4));
     write.on_answer(NodeId(5), PutOutcome::Durable, until);
-    let misplaced = vec![MisplacedReplica { chunk: chunk(3).hash, location: NodeId(4), handoff: Some(handoff) }];
+    let misplaced = vec![MisplacedReplica {
+        chunk: chunk(3).hash,
+        location: NodeId(4),
+        handoff: Some(handoff),
+    }];
     assert_eq!(write.next(until, up), WriteStep::Stored { misplaced });
 }
 
@@ -301,14 +359,28 @@ fn quorum_error_lists_nodes_without_a_replica() {
     let state = |node| if node == NodeId(4) { NodeState::Down } else { NodeState::Up };
     write.next(Duration::ZERO, state);
     write.on_answer(NodeId(2), PutOutcome::Durable, Duration::ZERO);
-    write.on_answer(NodeId(1), PutOutcome::Failed("n1.lan:7400: connection refused".to_owned()), Duration::ZERO);
-    let WriteStep::Wait { until, .. } = write.next(Duration::ZERO, state) else { panic!("n3 may answer") };
+    write.on_answer(
+        NodeId(1),
+        PutOutcome::Failed("n1.lan:7400: connection refused".to_owned()),
+        Duration::ZERO,
+    );
+    let WriteStep::Wait { until, .. } = write.next(Duration::ZERO, state) else {
+        panic!("n3 may answer")
+    };
     let WriteStep::Failed(error) = write.next(until, state) else { panic!("not failed") };
     let failure = Failure::from(error.clone());
-    assert_eq!((failure.code, failure.what.as_str()), (ErrorCode::NoQuorum, "a chunk is on 1 of 3 nodes (need 2)"));
-    assert_eq!(failure.why, ["n1: n1.lan:7400: connection refused", "n3: no answer within 30 s", "n4: down"]);
-    let full =
-        QuorumError { missing: vec![(NodeId(1), MissingReason::Full), (NodeId(3), MissingReason::Full)], ..error };
+    assert_eq!(
+        (failure.code, failure.what.as_str()),
+        (ErrorCode::NoQuorum, "a chunk is on 1 of 3 nodes (need 2)")
+    );
+    assert_eq!(
+        failure.why,
+        ["n1: n1.lan:7400: connection refused", "n3: no answer within 30 s", "n4: down"]
+    );
+    let full = QuorumError {
+        missing: vec![(NodeId(1), MissingReason::Full), (NodeId(3), MissingReason::Full)],
+        ..error
+    };
     assert_eq!(Failure::from(full).code, ErrorCode::NoSpace);
 }
 
@@ -320,19 +392,27 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
         let nodes = all.nodes.into_iter().filter(|node| ids.contains(&node.id.0)).collect();
         placement::compute_layout(Epoch(1), None, nodes)
     };
-    let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &nodes(&[1, 2, 3]), &nodes(&[1, 4, 5]));
-    let state = |node: NodeId| if [2, 3].contains(&node.0) { NodeState::Down } else { NodeState::Up };
+    let mut write = GroupWrite::new(
+        ChunkGroup::replicated(chunk(0), 3),
+        &nodes(&[1, 2, 3]),
+        &nodes(&[1, 4, 5]),
+    );
+    let state =
+        |node: NodeId| if [2, 3].contains(&node.0) { NodeState::Down } else { NodeState::Up };
     let mut asked = Vec::new();
     loop {
         match write.next(Duration::ZERO, state) {
             WriteStep::Wait { puts, .. } => {
                 let nodes: Vec<_> = puts.iter().map(|put| put.node).collect();
                 assert!(!nodes.is_empty(), "nothing is waited for that was answered");
-                nodes.iter().for_each(|node| write.on_answer(*node, PutOutcome::Durable, Duration::ZERO));
+                nodes
+                    .iter()
+                    .for_each(|node| write.on_answer(*node, PutOutcome::Durable, Duration::ZERO));
                 asked.extend(nodes);
             }
             WriteStep::Stored { misplaced } => {
-                let handoffs: BTreeSet<_> = misplaced.iter().filter_map(|row| row.handoff).collect();
+                let handoffs: BTreeSet<_> =
+                    misplaced.iter().filter_map(|row| row.handoff).collect();
                 assert_eq!(handoffs, [NodeId(4), NodeId(5)].into());
                 break;
             }

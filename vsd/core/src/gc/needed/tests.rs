@@ -13,8 +13,8 @@ use crate::meta::{
     kv::Txn,
     table::{assets::SourceInfo, clock::LeaderTerm, response::Response, uploads::Redundancy},
     test::{
-        TestMeta, begin, coded, content_hash, join, part_of, put, rewritten, rotated_layout, track_of, upload_id,
-        video_id,
+        TestMeta, begin, coded, content_hash, join, part_of, put, rewritten, rotated_layout,
+        track_of, upload_id, video_id,
     },
 };
 
@@ -65,7 +65,11 @@ fn with_handoffs(mut part: Part, asset: &AssetRecord, layout: &Layout) -> Part {
         let places: Vec<_> = group.replica_locations(layout).collect();
         let mut nodes = layout.nodes.iter().map(|node| node.id);
         let handoff = nodes.find(|id| places.iter().all(|(node, _)| node != id));
-        misplaced.push(MisplacedReplica { chunk: places[0].1.hash, location: places[0].0, handoff });
+        misplaced.push(MisplacedReplica {
+            chunk: places[0].1.hash,
+            location: places[0].0,
+            handoff,
+        });
     }
     part.misplaced = misplaced;
     part
@@ -85,7 +89,8 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
     let mut stripes = 0;
     let mut parts = Vec::new();
     for (no, contents) in (0..).zip(&history.parts) {
-        let chunks = contents.iter().map(|n| ChunkRef { hash: Hash::of(&[*n]), bytes: 1 }).collect();
+        let chunks =
+            contents.iter().map(|n| ChunkRef { hash: Hash::of(&[*n]), bytes: 1 }).collect();
         let part = coded(part_of(ORIGINAL_TRACK, no, chunks), asset.scheme, stripes);
         stripes += part.parity.len() as u64;
         parts.push(if history.handoffs { with_handoffs(part, &asset, &layout) } else { part });
@@ -115,21 +120,38 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
     };
     if let Some(back) = history.placed {
         let epoch = epoch(sim, back);
-        sim.run(Command::AssetPlaced { asset: id, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) });
+        sim.run(Command::AssetPlaced {
+            asset: id,
+            version: Version(1),
+            epoch,
+            term: LeaderTerm::new(0, NodeId(0)),
+        });
     }
     if let Some(back) = history.recoded {
         let scheme = if history.coded { Scheme::Replicate(2) } else { Scheme::ERASURE_CODED };
         let epoch = epoch(sim, back);
-        if let Response::Pending { version, .. } =
-            sim.run(Command::VersionBegin { asset: id, scheme, epoch, term: LeaderTerm::new(0, NodeId(0)) })
-        {
+        if let Response::Pending { version, .. } = sim.run(Command::VersionBegin {
+            asset: id,
+            scheme,
+            epoch,
+            term: LeaderTerm::new(0, NodeId(0)),
+        }) {
             let (parts, tracks) = rewritten(sim.view(), &sim.asset(id), scheme);
             for part in parts {
                 sim.run(Command::PartPut { asset: id, version, ballot, part: part.encode().0 });
             }
             let keeper = NodeRetention::new(sim.view(), NodeId(1)).expect("readable");
-            assert_eq!(keeper.needed_chunks(id), Ok(NeededChunks::All), "nothing goes while it is written");
-            let commit = Command::VersionCommit { asset: id, version, tracks, term: LeaderTerm::new(0, NodeId(0)) };
+            assert_eq!(
+                keeper.needed_chunks(id),
+                Ok(NeededChunks::All),
+                "nothing goes while it is written"
+            );
+            let commit = Command::VersionCommit {
+                asset: id,
+                version,
+                tracks,
+                term: LeaderTerm::new(0, NodeId(0)),
+            };
             assert_eq!(sim.run(commit), Response::Done);
         }
     }
@@ -139,8 +161,8 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
 /// The rule of the guide, literally.
 fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHash) -> bool {
     let current = view.current_epoch().expect("readable").expect("bootstrapped");
-    let layouts =
-        (asset.placement_epoch.0..=current.0).map(|epoch| view.layout(Epoch(epoch)).expect("readable").expect("kept"));
+    let layouts = (asset.placement_epoch.0..=current.0)
+        .map(|epoch| view.layout(Epoch(epoch)).expect("readable").expect("kept"));
     let layouts: Vec<_> = layouts.collect();
     let mut needed = view
         .misplaced_replicas(asset.id, None, 1_000)
@@ -149,17 +171,31 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
         .any(|row| row.chunk == *chunk && row.handoff == Some(node));
     for part in view.parts_of(asset) {
         let part = part.expect("a live asset has its parts");
-        let data: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).map(|chunk| chunk.hash).collect();
+        let data: Vec<_> = part
+            .segments
+            .iter()
+            .flat_map(|segment| &segment.chunks)
+            .map(|chunk| chunk.hash)
+            .collect();
         for layout in &layouts {
             needed |= match asset.scheme {
                 Scheme::Replicate(copies) => {
                     data.contains(chunk) && layout.nodes_for(chunk, copies.into()).contains(&node)
                 }
                 Scheme::Erasure { .. } => data.chunks(3).zip(&part.parity).any(|(data, parity)| {
-                    let members: Vec<_> =
-                        data.iter().copied().chain(parity.chunks.iter().map(|chunk| chunk.hash)).collect();
-                    let nodes = layout.nodes_for(&stripe_key(asset.id, &part.track, parity.stripe), members.len());
-                    nodes.iter().zip(&members).any(|(place, member)| *place == node && member == chunk)
+                    let members: Vec<_> = data
+                        .iter()
+                        .copied()
+                        .chain(parity.chunks.iter().map(|chunk| chunk.hash))
+                        .collect();
+                    let nodes = layout.nodes_for(
+                        &stripe_key(asset.id, &part.track, parity.stripe),
+                        members.len(),
+                    );
+                    nodes
+                        .iter()
+                        .zip(&members)
+                        .any(|(place, member)| *place == node && member == chunk)
                 }),
             };
         }
@@ -193,8 +229,9 @@ proptest! {
 #[test]
 fn open_assets_are_kept_and_dead_ones_are_not() {
     let mut sim = TestMeta::new();
-    let desired =
-        |sim: &TestMeta, asset| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset);
+    let desired = |sim: &TestMeta, asset| {
+        NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset)
+    };
     let asset = sim.open(begin(1));
     assert_eq!(desired(&sim, asset), Ok(NeededChunks::All), "open");
     sim.store_original(1, asset, Ballot(1), 1);
@@ -218,11 +255,18 @@ fn after_lost_log_entries_everything_is_kept_until_placed_again() {
     begin_incarnation(&mut txn, 1).expect("bootstrapped");
     let writes = txn.into_writes();
     sim.tables.write(writes);
-    let desired = |sim: &TestMeta| NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset);
+    let desired = |sim: &TestMeta| {
+        NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset)
+    };
     assert_eq!(desired(&sim), Ok(NeededChunks::All));
     let epoch = sim.view().current_epoch().expect("readable").expect("bootstrapped");
     assert_eq!(
-        sim.run(Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) }),
+        sim.run(Command::AssetPlaced {
+            asset,
+            version: Version(1),
+            epoch,
+            term: LeaderTerm::new(0, NodeId(0))
+        }),
         Response::Done
     );
     assert_eq!(desired(&sim), Ok(NeededChunks::Only([Hash::of(&[1; 10])].into())));
@@ -235,5 +279,7 @@ fn missing_manifest_part_is_an_error() {
     let (key, _) = sim.tables.iter().find(|(key, _)| key[0] == 0x21).expect("there is one");
     let key = key.to_vec();
     sim.tables.write([(key, None)]);
-    assert!(NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset).is_err());
+    assert!(
+        NodeRetention::new(sim.view(), NodeId(1)).expect("readable").needed_chunks(asset).is_err()
+    );
 }

@@ -11,7 +11,10 @@ const ASSETS: u64 = 2;
 const KEYS: usize = 4;
 
 fn key(nth: usize) -> ChunkKey {
-    ChunkKey { hash: Hash::of(&[u8::try_from(nth).expect("small")]), asset: AssetId(nth as u64 % ASSETS) }
+    ChunkKey {
+        hash: Hash::of(&[u8::try_from(nth).expect("small")]),
+        asset: AssetId(nth as u64 % ASSETS),
+    }
 }
 
 fn unallocated(_: AssetId) -> Result<NeededChunks, ()> {
@@ -20,7 +23,8 @@ fn unallocated(_: AssetId) -> Result<NeededChunks, ()> {
 
 /// What an asset may need; `bits` select chunks.
 fn desired(kind: u8, bits: u8) -> NeededChunks {
-    let named = || (0..KEYS).filter(|nth| bits & (1 << nth) != 0).map(|nth| key(nth).hash).collect();
+    let named =
+        || (0..KEYS).filter(|nth| bits & (1 << nth) != 0).map(|nth| key(nth).hash).collect();
     match kind % 4 {
         0 => NeededChunks::All,
         1 => NeededChunks::Nothing,
@@ -169,12 +173,17 @@ impl GcSimulation {
             }
             Op::Arrive { .. } => {}
         }
-        let (ended, waiting) =
-            std::mem::take(&mut self.checks).into_iter().partition(|(_, _, on)| self.guard.have_finished(on));
+        let (ended, waiting) = std::mem::take(&mut self.checks)
+            .into_iter()
+            .partition(|(_, _, on)| self.guard.have_finished(on));
         self.checks = waiting;
         let ended: Vec<(ChunkKey, u64, BTreeSet<DeleteBatchId>)> = ended;
-        self.acknowledged
-            .extend(ended.into_iter().filter(|(key, ..)| self.stored.contains(key)).map(|(key, at, _)| (key, at)));
+        self.acknowledged.extend(
+            ended
+                .into_iter()
+                .filter(|(key, ..)| self.stored.contains(key))
+                .map(|(key, at, _)| (key, at)),
+        );
     }
 
     fn write(&mut self) {
@@ -191,12 +200,21 @@ impl GcSimulation {
                 self.acknowledged.push((key, index));
             }
             Some(Queued::Delete { keys, decided_at }) => {
-                let decision = |key: &ChunkKey| DeleteDecision { asset: key.asset, index: decided_at };
+                let decision =
+                    |key: &ChunkKey| DeleteDecision { asset: key.asset, index: decided_at };
                 let decisions: Vec<_> = keys.iter().map(decision).collect();
                 let (batch, hold) = self.guard.begin_deletes(&decisions);
-                let keys: Vec<_> = keys.into_iter().zip(hold).filter(|(_, holds)| *holds).map(|(key, _)| key).collect();
+                let keys: Vec<_> = keys
+                    .into_iter()
+                    .zip(hold)
+                    .filter(|(_, holds)| *holds)
+                    .map(|(key, _)| key)
+                    .collect();
                 for key in &keys {
-                    let relied = self.acknowledged.iter().find(|(other, index)| other == key && *index > decided_at);
+                    let relied = self
+                        .acknowledged
+                        .iter()
+                        .find(|(other, index)| other == key && *index > decided_at);
                     assert_eq!(relied, None, "deleted by the decision at {decided_at}");
                 }
                 self.deleting = Some((batch, keys));
@@ -209,7 +227,9 @@ impl GcSimulation {
     /// too low, but not below the newest one when the query began.
     fn gc(&mut self, behind: usize) {
         // the daemon waits for its deletes
-        if self.deleting.is_some() || self.queue.iter().any(|queued| matches!(queued, Queued::Delete { .. })) {
+        if self.deleting.is_some()
+            || self.queue.iter().any(|queued| matches!(queued, Queued::Delete { .. }))
+        {
             return;
         }
         if let Some(query_index) = self.query_index.take() {
@@ -247,7 +267,10 @@ impl GcSimulation {
     fn check(&self) {
         for (key, index) in &self.acknowledged {
             let always = (*index..=self.newest()).all(|at| self.at(at, key));
-            assert!(!always || self.stored.contains(key), "{key:?} was acknowledged at {index} and needed ever since");
+            assert!(
+                !always || self.stored.contains(key),
+                "{key:?} was acknowledged at {index} and needed ever since"
+            );
         }
     }
 }
@@ -310,7 +333,10 @@ fn chunks_of_unallocated_assets_are_kept_for_a_day() {
         }
     };
     let first_seen = IDLE_DELAY_MIN;
-    assert!((UNALLOCATED_GRACE + DELAY..UNALLOCATED_GRACE + 2 * DELAY).contains(&(deleted_at - first_seen)));
+    assert!(
+        (UNALLOCATED_GRACE + DELAY..UNALLOCATED_GRACE + 2 * DELAY)
+            .contains(&(deleted_at - first_seen))
+    );
 }
 
 #[test]
@@ -348,8 +374,13 @@ fn large_stores_are_scanned_in_slices_and_deleted_in_batches() {
             GcStep::QueryMetadata { .. } => {
                 index += 1;
                 // the last asset needs everything
-                let desired =
-                    |asset| Ok::<_, ()>(if asset == AssetId(6) { NeededChunks::All } else { NeededChunks::Nothing });
+                let desired = |asset| {
+                    Ok::<_, ()>(if asset == AssetId(6) {
+                        NeededChunks::All
+                    } else {
+                        NeededChunks::Nothing
+                    })
+                };
                 gc.apply_needed_chunks(index, desired, now).expect("answered");
             }
             GcStep::Delete { keys, decided_at_index: decided_at } => {

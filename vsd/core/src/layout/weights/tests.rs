@@ -10,7 +10,12 @@ const EPOCHS_MAX: usize = 8;
 const SLACK: u64 = FULL_PPM / 32 + RELIEF_MIN_PPM;
 
 fn node(id: u64, weight_milli: u32) -> LayoutNode {
-    LayoutNode { id: NodeId(id), zone: String::new(), weight_milli, desired_state: DesiredState::In }
+    LayoutNode {
+        id: NodeId(id),
+        zone: String::new(),
+        weight_milli,
+        desired_state: DesiredState::In,
+    }
 }
 
 fn layout(nodes: &[LayoutNode]) -> Layout {
@@ -33,7 +38,12 @@ fn only(width: usize) -> BTreeMap<usize, u64> {
     BTreeMap::from([(width, GIB)])
 }
 
-fn weigh(now: &[LayoutNode], desired: &[LayoutNode], disks: &[(u64, u64)], settled: bool) -> Vec<u32> {
+fn weigh(
+    now: &[LayoutNode],
+    desired: &[LayoutNode],
+    disks: &[(u64, u64)],
+    settled: bool,
+) -> Vec<u32> {
     let usage = usage(disks);
     let next = weights_by_fullness(
         &layout(now),
@@ -55,7 +65,11 @@ fn equal(count: u64) -> Vec<LayoutNode> {
 fn node_without_available_space_counts_as_full() {
     let refuses = DiskUsage { used_bytes: 67, total_bytes: 100, reported_available_bytes: Some(0) };
     assert_eq!(refuses.assume_full(0).fill_ppm(), Some(FULL_PERCENT * 10_000));
-    assert_eq!(refuses.assume_full(120).fill_ppm(), Some(1_200_000), "more is placed on it than it has");
+    assert_eq!(
+        refuses.assume_full(120).fill_ppm(),
+        Some(1_200_000),
+        "more is placed on it than it has"
+    );
 }
 
 #[test]
@@ -68,8 +82,14 @@ fn only_an_overfull_node_is_lowered_and_only_when_idle() {
     assert!((750..850).contains(&lowered[0]) && lowered[1..] == [1_000; 4], "{lowered:?}");
     assert_eq!(weigh(&five, &five, &[(97, 100); 5], true), [1_000; 5], "all are equally full");
     let refusing = [(95, 100), (90, 100), (90, 100), (90, 100), (90, 100)];
-    assert!(weigh(&five, &five, &refusing, true)[0] < 1_000, "it takes nothing, and the others could");
-    assert_eq!(weigh(&five, &five, &[(94, 100), (93, 100), (92, 100), (93, 100), (90, 100)], true), [1_000; 5]);
+    assert!(
+        weigh(&five, &five, &refusing, true)[0] < 1_000,
+        "it takes nothing, and the others could"
+    );
+    assert_eq!(
+        weigh(&five, &five, &[(94, 100), (93, 100), (92, 100), (93, 100), (90, 100)], true),
+        [1_000; 5]
+    );
     let six = equal(6);
     assert_eq!(weigh(&five, &six, &of(95), true), [1_000; 6], "the newcomer makes room first");
     let mut draining = five.clone();
@@ -81,13 +101,17 @@ fn only_an_overfull_node_is_lowered_and_only_when_idle() {
 fn weights_rise_with_free_space_and_follow_operators_down() {
     let now = [node(1, 500), node(2, 1_000), node(3, 1_000)];
     let desired = equal(3);
-    let first = |fill, settled| weigh(&now, &desired, &[(fill, 100), (60, 100), (60, 100)], settled)[0];
+    let first =
+        |fill, settled| weigh(&now, &desired, &[(fill, 100), (60, 100), (60, 100)], settled)[0];
     assert_eq!(first(39, false), 1_000, "twice as much would still fit");
     assert_eq!(first(41, false), 500, "it would not, and bytes are moving");
     assert_eq!(first(41, true), 1_000, "the others' parts shrink by it, so that it fits");
     assert_eq!(first(60, true), 720, "as far as it fits");
     assert_eq!(first(75, true), 500, "not worth an epoch");
-    assert_eq!(weigh(&now, &[node(1, 200), node(2, 1_000), node(3, 1_000)], &[(10, 100); 3], false)[0], 200);
+    assert_eq!(
+        weigh(&now, &[node(1, 200), node(2, 1_000), node(3, 1_000)], &[(10, 100); 3], false)[0],
+        200
+    );
     let usage = BTreeMap::new();
     let silent = weights_by_fullness(
         &layout(&now),
@@ -98,12 +122,20 @@ fn weights_rise_with_free_space_and_follow_operators_down() {
 }
 
 /// The layouts that follow one another while the stored data stays the same.
-fn epochs(now: &[LayoutNode], chosen: &[LayoutNode], totals: &[u64], widths: &BTreeMap<usize, u64>) -> Vec<Vec<u32>> {
+fn epochs(
+    now: &[LayoutNode],
+    chosen: &[LayoutNode],
+    totals: &[u64],
+    widths: &BTreeMap<usize, u64>,
+) -> Vec<Vec<u32>> {
     let (mut now, mut weights) = (now.to_vec(), Vec::new());
     loop {
         let usage = filled(&now, totals, widths);
-        let next =
-            weights_by_fullness(&layout(&now), chosen, &ClusterDisks { usage: &usage, is_settled: true, widths });
+        let next = weights_by_fullness(
+            &layout(&now),
+            chosen,
+            &ClusterDisks { usage: &usage, is_settled: true, widths },
+        );
         if next == now {
             return weights;
         }
@@ -138,10 +170,12 @@ fn weights_stay_when_every_node_holds_everything() {
 #[test]
 fn mixed_schemes_lower_and_restore_a_full_node() {
     let (five, totals) = (equal(5), [100, 150, 150, 150, 150].map(|total| total * GIB));
-    let library = |copies: u64, stripes: u64| BTreeMap::from([(3, copies * GIB), (5, stripes * GIB)]);
+    let library =
+        |copies: u64, stripes: u64| BTreeMap::from([(3, copies * GIB), (5, stripes * GIB)]);
     let first = |first| [vec![node(1, first)], equal(5)[1..].to_vec()].concat();
-    let fill =
-        |nodes: &[LayoutNode], widths: &_| filled(nodes, &totals, widths)[&NodeId(1)].fill_ppm().expect("it has disks");
+    let fill = |nodes: &[LayoutNode], widths: &_| {
+        filled(nodes, &totals, widths)[&NodeId(1)].fill_ppm().expect("it has disks")
+    };
 
     // each has 95 GiB, half of it replicas
     let full = library(240, 235);
@@ -154,18 +188,42 @@ fn mixed_schemes_lower_and_restore_a_full_node() {
     // 47 GiB of stripes stay, and with four times its replicas it would have 95 GiB again
     let raised = epochs(&first(150), &five, &totals, &full);
     let [raised] = &raised[..] else { panic!("not once: {raised:?}") };
-    assert!(raised[0] <= lowered[0] && (770_000..=TARGET_PPM).contains(&fill(&first(raised[0]), &full)), "{raised:?}");
+    assert!(
+        raised[0] <= lowered[0] && (770_000..=TARGET_PPM).contains(&fill(&first(raised[0]), &full)),
+        "{raised:?}"
+    );
 
-    assert_eq!(epochs(&first(150), &five, &totals, &library(0, 350)), [[0; 5]; 0], "no byte would follow");
-    assert_eq!(epochs(&first(150), &five, &totals, &library(20, 350)), [[1_000; 5]], "few follow, and they fit");
+    assert_eq!(
+        epochs(&first(150), &five, &totals, &library(0, 350)),
+        [[0; 5]; 0],
+        "no byte would follow"
+    );
+    assert_eq!(
+        epochs(&first(150), &five, &totals, &library(20, 350)),
+        [[1_000; 5]],
+        "few follow, and they fit"
+    );
     let stripes = epochs(&five, &five, &totals, &library(100, 410));
-    assert_eq!(stripes, [[1, 1_000, 1_000, 1_000, 1_000]], "stripes alone are too much: copies go elsewhere");
+    assert_eq!(
+        stripes,
+        [[1, 1_000, 1_000, 1_000, 1_000]],
+        "stripes alone are too much: copies go elsewhere"
+    );
 }
 
 /// Disk usage once all data is placed by the weights.
-#[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "disks are smaller than that")]
-fn filled(nodes: &[LayoutNode], total_bytes: &[u64], widths: &BTreeMap<usize, u64>) -> BTreeMap<NodeId, DiskUsage> {
-    let weights: Vec<_> = nodes.iter().map(|node| if accepts_chunks(node) { node.weight_milli } else { 0 }).collect();
+#[allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "disks are smaller than that"
+)]
+fn filled(
+    nodes: &[LayoutNode],
+    total_bytes: &[u64],
+    widths: &BTreeMap<usize, u64>,
+) -> BTreeMap<NodeId, DiskUsage> {
+    let weights: Vec<_> =
+        nodes.iter().map(|node| if accepts_chunks(node) { node.weight_milli } else { 0 }).collect();
     let held = expected_bytes(&weights, widths);
     let of = |(held, total): (&f64, &u64)| DiskUsage {
         used_bytes: *held as u64,
@@ -185,14 +243,27 @@ fn nodes_fill_evenly_where_the_target_cannot_be_reached() {
     chosen[3].weight_milli = 1;
     let rested = (0..EPOCHS_MAX).fold(chosen.clone(), |now, _| {
         let usage = filled(&now, &totals, &widths);
-        weights_by_fullness(&layout(&now), &chosen, &ClusterDisks { usage: &usage, is_settled: true, widths: &widths })
+        weights_by_fullness(
+            &layout(&now),
+            &chosen,
+            &ClusterDisks { usage: &usage, is_settled: true, widths: &widths },
+        )
     });
     let usage = filled(&rested, &totals, &widths);
-    assert!(usage.values().all(|usage| usage.fill_ppm() <= Some(FULL_PPM + SLACK)), "{rested:?} {usage:?}");
+    assert!(
+        usage.values().all(|usage| usage.fill_ppm() <= Some(FULL_PPM + SLACK)),
+        "{rested:?} {usage:?}"
+    );
 }
 
 /// Whether every lower weight for a node would overfill the others by more than it relieves this one.
-fn is_trapped(full: NodeId, nodes: &[LayoutNode], totals: &[u64], widths: &BTreeMap<usize, u64>, limit: u64) -> bool {
+fn is_trapped(
+    full: NodeId,
+    nodes: &[LayoutNode],
+    totals: &[u64],
+    widths: &BTreeMap<usize, u64>,
+    limit: u64,
+) -> bool {
     let fills = |nodes: &[LayoutNode]| -> BTreeMap<NodeId, u64> {
         let usage = filled(nodes, totals, widths);
         usage.into_iter().map(|(id, usage)| (id, usage.fill_ppm().expect("it has disks"))).collect()
@@ -206,7 +277,8 @@ fn is_trapped(full: NodeId, nodes: &[LayoutNode], totals: &[u64], widths: &BTree
         let after = fills(&lowered);
 
         let relief = before[&full].saturating_sub(after[&full].max(limit));
-        let harm: u64 = after.iter().map(|(id, fill)| fill.saturating_sub(before[id].max(limit))).sum();
+        let harm: u64 =
+            after.iter().map(|(id, fill)| fill.saturating_sub(before[id].max(limit))).sum();
         // As in the planner, what is far above the limit counts twice.
         relief <= 2 * harm + RELIEF_MIN_PPM
     };

@@ -49,12 +49,17 @@ impl TestDirectory {
         };
         let (mut engine, _) = Engine::open(SimDisk::new(), config).expect("opens");
         let chunk = |nth: usize| {
-            let bytes: Bytes = nth.to_le_bytes().iter().copied().cycle().take(CHUNK_BYTES).collect();
+            let bytes: Bytes =
+                nth.to_le_bytes().iter().copied().cycle().take(CHUNK_BYTES).collect();
             let hash = Hash::of(&bytes);
-            Put { asset: AssetId(1), chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash") }
+            Put {
+                asset: AssetId(1),
+                chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash"),
+            }
         };
         let puts: Vec<_> = (0..CHUNKS).map(chunk).collect();
-        let deletes = puts.iter().step_by(every).map(|put| WriteOp::Delete(put.key())).collect::<Vec<_>>();
+        let deletes =
+            puts.iter().step_by(every).map(|put| WriteOp::Delete(put.key())).collect::<Vec<_>>();
         for ops in [puts.into_iter().map(WriteOp::from).collect(), deletes] {
             assert!(engine.write_batch(&ops).iter().all(Result::is_ok));
         }
@@ -104,11 +109,17 @@ impl MaintenanceHost for TestDirectory {
         (self.reader.stats_with_space(None), false)
     }
 
-    async fn read_chunks<T: Send>(&self, read: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+    async fn read_chunks<T: Send>(
+        &self,
+        read: impl FnOnce(&EngineReader<SimDisk>) -> T + Send,
+    ) -> T {
         read(&self.reader)
     }
 
-    async fn scan_superblocks<T: Send>(&self, scan: impl FnOnce(&EngineReader<SimDisk>) -> T + Send) -> T {
+    async fn scan_superblocks<T: Send>(
+        &self,
+        scan: impl FnOnce(&EngineReader<SimDisk>) -> T + Send,
+    ) -> T {
         let found = scan(&self.reader);
         let action = self.action.lock().expect("no panic before").take();
         if let Some((action, percent)) = action {

@@ -25,10 +25,16 @@ impl ApplyContext<'_, '_> {
                 if record.authority != *authority {
                     return reject(Reason::OtherAuthority);
                 }
-                record.reached.entry(*node).and_modify(|known| *known = (*known).max(*stage)).or_insert(*stage);
+                record
+                    .reached
+                    .entry(*node)
+                    .and_modify(|known| *known = (*known).max(*stage))
+                    .or_insert(*stage);
                 self.advance_stage(record)
             }
-            (AccessCommand::AccountAdd { account, name, changes }, _) => self.account_add(*account, name, changes),
+            (AccessCommand::AccountAdd { account, name, changes }, _) => {
+                self.account_add(*account, name, changes)
+            }
             (AccessCommand::AccountSet { account, changes, by_token }, _) => {
                 self.account_set(*account, changes, *by_token)
             }
@@ -36,7 +42,9 @@ impl ApplyContext<'_, '_> {
             (AccessCommand::TokenAdd(token), _) => self.token_add(token),
             (AccessCommand::TokenRevoke { hash }, _) => self.token_revoke(*hash),
             (AccessCommand::TokenUse { hash, key }, _) => self.token_use(*hash, *key),
-            (AccessCommand::ViewersSet { video, viewers }, _) => return self.viewers_set(*video, viewers.as_ref()),
+            (AccessCommand::ViewersSet { video, viewers }, _) => {
+                return self.viewers_set(*video, viewers.as_ref());
+            }
             (AccessCommand::Audit { entries }, _) => self.audit(entries),
         }?;
         Ok(Response::Done)
@@ -49,8 +57,12 @@ impl ApplyContext<'_, '_> {
         replaces: Option<Hash>,
         goal: TlsStage,
     ) -> Result<(), ApplyError> {
-        let mut record =
-            known.unwrap_or(SecurityRecord { authority, stage: TlsStage::Accepting, goal, reached: [].into() });
+        let mut record = known.unwrap_or(SecurityRecord {
+            authority,
+            stage: TlsStage::Accepting,
+            goal,
+            reached: [].into(),
+        });
         if record.authority != authority {
             if replaces != Some(record.authority) {
                 return reject(Reason::OtherAuthority);
@@ -62,7 +74,10 @@ impl ApplyContext<'_, '_> {
 
     fn advance_stage(&mut self, mut record: SecurityRecord) -> Result<(), ApplyError> {
         for next in [TlsStage::Dialing, TlsStage::Required] {
-            if record.stage < next && next <= record.goal && self.view().nodes_behind(&record)?.is_empty() {
+            if record.stage < next
+                && next <= record.goal
+                && self.view().nodes_behind(&record)?.is_empty()
+            {
                 record.stage = next;
             }
         }

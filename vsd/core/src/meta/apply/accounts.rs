@@ -7,8 +7,8 @@ use crate::meta::{
     access_command::AccountChanges,
     table::{
         accounts::{
-            ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, FIRST_ACCOUNT, NAME_CHARS_MAX, OPEN_UPLOADS_MAX,
-            VideoAccess,
+            ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, FIRST_ACCOUNT, NAME_CHARS_MAX,
+            OPEN_UPLOADS_MAX, VideoAccess,
         },
         rejection::{Reason, Subject},
         tokens::{Grant, TokenRecord},
@@ -40,7 +40,8 @@ impl ApplyContext<'_, '_> {
         name: &str,
         changes: &AccountChanges,
     ) -> Result<(), ApplyError> {
-        let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
+        let is_allowed =
+            |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
         if !(1..=NAME_CHARS_MAX).contains(&name.len()) || !name.chars().all(is_allowed) {
             return reject(Reason::InvalidAccountName { limit: NAME_CHARS_MAX });
         }
@@ -71,10 +72,13 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         let mut account = self.require_account(id)?;
         account.role = changes.role.unwrap_or(account.role);
-        account.quota_bytes = changes.quota_bytes.or(account.quota_bytes).filter(|bytes| *bytes > 0);
+        account.quota_bytes =
+            changes.quota_bytes.or(account.quota_bytes).filter(|bytes| *bytes > 0);
         if changes.password_hash.is_some() {
             account.password_hash.clone_from(&changes.password_hash);
-            self.revoke_tokens_of(id, |token| token.grant == Grant::Session && Some(token.hash) != by_token)?;
+            self.revoke_tokens_of(id, |token| {
+                token.grant == Grant::Session && Some(token.hash) != by_token
+            })?;
         }
         self.txn.put::<Accounts>(&id, &account);
         self.check_has_admin()
@@ -88,13 +92,19 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Counts an upload of this length against the quota of its owner.
-    pub(super) fn reserve_quota(&mut self, upload: &UploadRecord, bytes: u64) -> Result<(), ApplyError> {
+    pub(super) fn reserve_quota(
+        &mut self,
+        upload: &UploadRecord,
+        bytes: u64,
+    ) -> Result<(), ApplyError> {
         let Some(mut account) = self.view().owner(&upload.access)? else { return Ok(()) };
         if account.upload_bytes.remove(&upload.id).is_some_and(|reserved| reserved >= bytes) {
             return Ok(());
         }
         let used = account.used_bytes();
-        if let Some(quota) = account.quota_bytes.filter(|quota| used.saturating_add(bytes.max(1)) > *quota) {
+        if let Some(quota) =
+            account.quota_bytes.filter(|quota| used.saturating_add(bytes.max(1)) > *quota)
+        {
             return reject(Reason::OverQuota { used, quota });
         }
         account.upload_bytes.insert(upload.id, bytes);
@@ -120,7 +130,11 @@ impl ApplyContext<'_, '_> {
     }
 
     fn oldest_admin(&self) -> Result<Option<AccountId>, ApplyError> {
-        let admins = self.view().accounts()?.into_iter().filter(|account| account.role == AccountRole::Admin);
+        let admins = self
+            .view()
+            .accounts()?
+            .into_iter()
+            .filter(|account| account.role == AccountRole::Admin);
         Ok(admins.min_by_key(|admin| admin.created_ms).map(|admin| admin.id))
     }
 

@@ -31,7 +31,8 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::SessionLimit { limit: CLIENTS_MAX });
         }
         counters::allocate(self.txn, Counter::OpenClients)?;
-        self.txn.put::<Clients>(&client, &ClientRecord { seq: 0, response: None, last_seen: self.now });
+        self.txn
+            .put::<Clients>(&client, &ClientRecord { seq: 0, response: None, last_seen: self.now });
         aging::insert(self.txn, ExpiryKind::Client, self.now, client.0);
         Ok(Response::Client { seq: 0 })
     }
@@ -60,7 +61,10 @@ pub(crate) fn record_response(
 ) -> Result<(), TableError> {
     if txn.load::<Clients>(&client)?.is_some_and(|session| !session.is_closed()) {
         let last_seen = View::new(txn).cluster_time()?;
-        txn.put::<Clients>(&client, &ClientRecord { seq, response: Some(response.clone()), last_seen });
+        txn.put::<Clients>(
+            &client,
+            &ClientRecord { seq, response: Some(response.clone()), last_seen },
+        );
     }
     Ok(())
 }

@@ -24,7 +24,12 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn bootstrap(&mut self, cluster: ClusterId, spec: &NodeSpec, dirs: &[DirSpec]) -> ApplyResult {
+    pub(crate) fn bootstrap(
+        &mut self,
+        cluster: ClusterId,
+        spec: &NodeSpec,
+        dirs: &[DirSpec],
+    ) -> ApplyResult {
         check_node(spec)?;
         check_dirs(dirs)?;
         if let Some(there) = self.view().cluster()? {
@@ -34,7 +39,12 @@ impl ApplyContext<'_, '_> {
             return self.node_update(NodeId(1), spec, dirs);
         }
         let created_ms = self.wall_ms;
-        let record = ClusterRecord { id: cluster, incarnation: 0, created_ms, moves_stopped_until: Epoch::default() };
+        let record = ClusterRecord {
+            id: cluster,
+            incarnation: 0,
+            created_ms,
+            moves_stopped_until: Epoch::default(),
+        };
         self.txn.put::<Cluster>(&(), &record);
         self.event(EventKind::ClusterCreated)?;
 

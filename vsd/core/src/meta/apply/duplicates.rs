@@ -34,7 +34,10 @@ impl ApplyContext<'_, '_> {
         content: &Hash,
         upload: &UploadRecord,
     ) -> Result<Option<DuplicateAsset>, ApplyError> {
-        let Some(asset) = self.view().asset_with_content(content, &upload.options)?.filter(AssetRecord::is_reusable)
+        let Some(asset) = self
+            .view()
+            .asset_with_content(content, &upload.options)?
+            .filter(AssetRecord::is_reusable)
         else {
             return Ok(None);
         };
@@ -45,11 +48,16 @@ impl ApplyContext<'_, '_> {
     }
 
     /// A video of the asset, preferably one that is not in the trash.
-    fn video_of_asset(&self, asset: AssetId, upload: &UploadRecord) -> Result<Option<VideoRecord>, ApplyError> {
+    fn video_of_asset(
+        &self,
+        asset: AssetId,
+        upload: &UploadRecord,
+    ) -> Result<Option<VideoRecord>, ApplyError> {
         let mut videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
         // a private upload of an operator must not hide the video of another account
         let is_off_limits = |video: &VideoRecord| {
-            upload.access.is_confined || upload.access.viewers.is_some() && video.access.owner.is_some()
+            upload.access.is_confined
+                || upload.access.viewers.is_some() && video.access.owner.is_some()
         };
         videos.retain(|video| video.access.owner == upload.access.owner || !is_off_limits(video));
         let at = videos.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
@@ -57,12 +65,17 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Ends an upload whose content the library already has, and deletes the asset that it was writing.
-    pub(crate) fn end_as_duplicate(&mut self, mut upload: UploadRecord, duplicate: DuplicateAsset) -> ApplyResult {
+    pub(crate) fn end_as_duplicate(
+        &mut self,
+        mut upload: UploadRecord,
+        duplicate: DuplicateAsset,
+    ) -> ApplyResult {
         let own = self.view().asset(upload.asset)?.filter(|own| own.upload == upload.id);
         let end = match (upload.on_duplicate, duplicate.video) {
-            (OnDuplicate::Error, Some(video)) => {
-                UploadEnd::Failed { code: ErrorCode::Conflict.name().to_owned(), reason: Reason::DuplicateOf { video } }
-            }
+            (OnDuplicate::Error, Some(video)) => UploadEnd::Failed {
+                code: ErrorCode::Conflict.name().to_owned(),
+                reason: Reason::DuplicateOf { video },
+            },
             (OnDuplicate::New, _) | (_, None) => {
                 self.list_video(&upload, duplicate.asset)?;
                 UploadEnd::Duplicate { restored: false }
@@ -90,7 +103,9 @@ impl ApplyContext<'_, '_> {
         content: &Hash,
     ) -> Result<VideoId, ApplyError> {
         let replaced = self.view().asset_with_content(content, &asset.options)?;
-        let Some(replaced) = replaced.filter(|old| old.state == AssetState::Live && old.id != asset.id) else {
+        let Some(replaced) =
+            replaced.filter(|old| old.state == AssetState::Live && old.id != asset.id)
+        else {
             return self.list_video(upload, asset.id);
         };
         let video = self.video_of_asset(replaced.id, upload)?;
@@ -107,9 +122,14 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Answers an upload with a video. One from the trash gets what the upload says of it; returns whether it was there.
-    fn restore_as_uploaded(&mut self, id: VideoId, upload: &UploadRecord) -> Result<bool, ApplyError> {
+    fn restore_as_uploaded(
+        &mut self,
+        id: VideoId,
+        upload: &UploadRecord,
+    ) -> Result<bool, ApplyError> {
         let was_trashed = self.restore(id)?;
-        if upload.access.viewers.is_some() && self.view().video(id)?.is_some_and(|video| video.access.viewers.is_none())
+        if upload.access.viewers.is_some()
+            && self.view().video(id)?.is_some_and(|video| video.access.viewers.is_none())
         {
             self.viewers_set(id, upload.access.viewers.as_ref())?;
         }

@@ -44,7 +44,9 @@ impl ApplyContext<'_, '_> {
             layouts::drop_epoch_ref(self.txn, pending.epoch)?;
         }
         if asset.is_finished() {
-            for job in self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(asset.id)) {
+            for job in
+                self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(asset.id))
+            {
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
         }
@@ -57,16 +59,25 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Ends the upload that still writes an asset, if there is one.
-    pub(crate) fn fail_open_upload(&mut self, asset: &AssetRecord, reason: Reason) -> Result<(), ApplyError> {
+    pub(crate) fn fail_open_upload(
+        &mut self,
+        asset: &AssetRecord,
+        reason: Reason,
+    ) -> Result<(), ApplyError> {
         match self.view().upload(asset.upload)?.filter(|upload| !upload.is_over()) {
-            Some(upload) => {
-                self.end_upload(upload, UploadEnd::Failed { code: reason.code().name().to_owned(), reason })
-            }
+            Some(upload) => self.end_upload(
+                upload,
+                UploadEnd::Failed { code: reason.code().name().to_owned(), reason },
+            ),
             None => Ok(()),
         }
     }
 
-    pub(crate) fn end_upload(&mut self, mut upload: UploadRecord, end: UploadEnd) -> Result<(), ApplyError> {
+    pub(crate) fn end_upload(
+        &mut self,
+        mut upload: UploadRecord,
+        end: UploadEnd,
+    ) -> Result<(), ApplyError> {
         self.update_usage(&upload.access, |owner| _ = owner.upload_bytes.remove(&upload.id))?;
         upload.phase = UploadPhase::Ended(end.clone());
         upload.last_active = self.now;
@@ -101,7 +112,10 @@ pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
     aging::has_entries(tables)
 }
 
-fn first_cleanup(tables: &dyn KvStore, from: AssetId) -> Result<Option<(AssetId, CleanupCursor)>, TableError> {
+fn first_cleanup(
+    tables: &dyn KvStore,
+    from: AssetId,
+) -> Result<Option<(AssetId, CleanupCursor)>, TableError> {
     Ok(range::<Cleanup>(tables, &key::<Cleanup>(&from), &[Cleanup::TAG + 1], 1)?.pop())
 }
 
@@ -142,7 +156,9 @@ impl ApplyContext<'_, '_> {
 
     fn expire_trashed_video(&mut self, id: VideoId, since: ClusterTime) -> Result<(), ApplyError> {
         match self.view().video(id)? {
-            Some(video) if video.trashed.is_some_and(|trashed| trashed.at == since) => self.purge(video),
+            Some(video) if video.trashed.is_some_and(|trashed| trashed.at == since) => {
+                self.purge(video)
+            }
             _ => Ok(()),
         }
     }
@@ -152,8 +168,12 @@ impl ApplyContext<'_, '_> {
         match upload.phase {
             UploadPhase::Ended(_) => {}
             // it cannot expire, but its entry keeps cluster time running, which its lease needs
-            UploadPhase::Stored { .. } => self.reschedule_expiry(ExpiryKind::Upload, self.now, id.0),
-            _ if upload.last_active > since => self.reschedule_expiry(ExpiryKind::Upload, upload.last_active, id.0),
+            UploadPhase::Stored { .. } => {
+                self.reschedule_expiry(ExpiryKind::Upload, self.now, id.0)
+            }
+            _ if upload.last_active > since => {
+                self.reschedule_expiry(ExpiryKind::Upload, upload.last_active, id.0)
+            }
             _ => {
                 if let Some(asset) = self.view().asset(upload.asset)? {
                     self.discard_upload(upload, asset, UploadEnd::Expired)?;
@@ -164,7 +184,11 @@ impl ApplyContext<'_, '_> {
     }
 
     fn forget_ended_upload(&mut self, id: UploadId, since: ClusterTime) -> Result<(), ApplyError> {
-        if self.view().upload(id)?.is_some_and(|upload| upload.is_over() && upload.last_active == since) {
+        if self
+            .view()
+            .upload(id)?
+            .is_some_and(|upload| upload.is_over() && upload.last_active == since)
+        {
             self.txn.delete::<Uploads>(&id);
         }
         Ok(())
@@ -177,7 +201,8 @@ impl ApplyContext<'_, '_> {
             }
             Some(session) => {
                 self.txn.delete::<Clients>(&id);
-                let counter = if session.is_closed() { Counter::ClosedClients } else { Counter::OpenClients };
+                let counter =
+                    if session.is_closed() { Counter::ClosedClients } else { Counter::OpenClients };
                 counters::decrement(self.txn, counter)?;
             }
             None => {}
@@ -193,7 +218,8 @@ impl ApplyContext<'_, '_> {
     fn cleanup_one(&mut self, id: AssetId, cursor: &CleanupCursor) -> Result<(), ApplyError> {
         let asset = self.view().asset(id)?;
         let whole = key::<Parts>(&id);
-        let from = if cursor.0.is_empty() { whole.clone() } else { [cursor.0.as_slice(), &[0]].concat() };
+        let from =
+            if cursor.0.is_empty() { whole.clone() } else { [cursor.0.as_slice(), &[0]].concat() };
         let to = key::<Parts>(&id.next());
         if let Some((part, _)) = range::<Parts>(self.txn, &from, &to, 1)?.into_iter().next() {
             if !asset.as_ref().is_some_and(|asset| is_part_referenced(asset, &part)) {
@@ -224,7 +250,10 @@ impl ApplyContext<'_, '_> {
 
     /// Returns whether there was a page of a track that was removed, or never committed.
     fn delete_unused_index_page(&mut self, asset: &AssetRecord) -> Result<bool, ApplyError> {
-        if !asset.is_finished() || asset.pending.is_some() || !self.view().upgrade()?.has_track_changes() {
+        if !asset.is_finished()
+            || asset.pending.is_some()
+            || !self.view().upgrade()?.has_track_changes()
+        {
             return Ok(false);
         }
         let mut after = None;

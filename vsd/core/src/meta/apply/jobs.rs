@@ -14,8 +14,8 @@ use crate::meta::{
         counters::{self, Counter},
         events::EventKind,
         jobs::{
-            JOB_LOG_LINES_MAX, JOB_TEXT_CHARS_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord,
-            JobState, Jobs,
+            JOB_LOG_LINES_MAX, JOB_TEXT_CHARS_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote,
+            JobRecord, JobState, Jobs,
         },
         rejection::{Reason, Subject},
         response::Response,
@@ -41,15 +41,30 @@ impl ApplyContext<'_, '_> {
         }
         let known = self.require_job(update.id)?;
         let state = match update.state {
-            state if known.state.is_over() && known.state == state => return Ok(job_response(&known)),
+            state if known.state.is_over() && known.state == state => {
+                return Ok(job_response(&known));
+            }
             _ if known.state.is_over() => return reject(Reason::JobEnded { job: update.id }),
             state if state.is_over() => self.check_end_state(&known, state)?,
-            JobState::Running if known.state == JobState::Waiting => self.state_when_resumed(&known)?,
+            JobState::Running if known.state == JobState::Waiting => {
+                self.state_when_resumed(&known)?
+            }
             _ => known.state,
         };
         let JobRecord { id, kind, began_ms, node, asset, depends_on, renditions, .. } = known;
         let log = known.log.into_iter().chain(update.log.clone()).collect();
-        let job = JobRecord { id, kind, state, began_ms, node, asset, depends_on, renditions, log, ..update.clone() };
+        let job = JobRecord {
+            id,
+            kind,
+            state,
+            began_ms,
+            node,
+            asset,
+            depends_on,
+            renditions,
+            log,
+            ..update.clone()
+        };
         self.put_job(job).map(|job| job_response(&job))
     }
 
@@ -110,16 +125,25 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::JobNotRetryable { job: id });
         }
         let state = match (job.kind, job.node) {
-            (JobKind::Drain, Some(node)) => return self.node_set_desired_state(node, DesiredState::Draining),
-            (JobKind::Remove, Some(node)) => return self.node_set_desired_state(node, DesiredState::Out),
+            (JobKind::Drain, Some(node)) => {
+                return self.node_set_desired_state(node, DesiredState::Draining);
+            }
+            (JobKind::Remove, Some(node)) => {
+                return self.node_set_desired_state(node, DesiredState::Out);
+            }
             (JobKind::Migrate, _) => {
                 let Some(asset) = self.live_asset(job.asset)? else {
                     return reject(Reason::JobAssetGone { job: id });
                 };
-                self.txn.put::<Assets>(&asset.id, &AssetRecord { no_migration_until: ClusterTime::default(), ..asset });
+                self.txn.put::<Assets>(
+                    &asset.id,
+                    &AssetRecord { no_migration_until: ClusterTime::default(), ..asset },
+                );
                 JobState::Waiting
             }
-            (JobKind::Encode, _) => return self.encode_request(job.asset.unwrap_or_default(), &job.renditions, false),
+            (JobKind::Encode, _) => {
+                return self.encode_request(job.asset.unwrap_or_default(), &job.renditions, false);
+            }
             (JobKind::Move, _) => {
                 self.moves_start()?;
                 JobState::Running
@@ -131,11 +155,18 @@ impl ApplyContext<'_, '_> {
             return Ok(job_response(&open));
         }
         let log = vec![(self.wall_ms, JobNote::RetryOf { job: id })];
-        let again = JobRecord { asset: job.asset, log, ..JobRecord::new(job.kind, state, job.description.clone()) };
+        let again = JobRecord {
+            asset: job.asset,
+            log,
+            ..JobRecord::new(job.kind, state, job.description.clone())
+        };
         self.open_job(again).map(|job| job_response(&job))
     }
 
-    pub(crate) fn live_asset(&self, id: Option<AssetId>) -> Result<Option<AssetRecord>, ApplyError> {
+    pub(crate) fn live_asset(
+        &self,
+        id: Option<AssetId>,
+    ) -> Result<Option<AssetRecord>, ApplyError> {
         let asset = id.map_or(Ok(None), |id| self.view().asset(id))?;
         Ok(asset.filter(|asset| asset.state == AssetState::Live))
     }
@@ -143,7 +174,11 @@ impl ApplyContext<'_, '_> {
     /// The state of an open job that is not paused.
     fn state_when_resumed(&self, job: &JobRecord) -> Result<JobState, ApplyError> {
         let after = job.depends_on.map_or(Ok(None), |after| self.view().job(after))?;
-        Ok(if after.is_some_and(|after| !after.state.is_over()) { JobState::Waiting } else { JobState::Running })
+        Ok(if after.is_some_and(|after| !after.state.is_over()) {
+            JobState::Waiting
+        } else {
+            JobState::Running
+        })
     }
 
     /// Checks the final state that an executor reports. Jobs of a node end only when it is empty or removed.
@@ -153,7 +188,9 @@ impl ApplyContext<'_, '_> {
             (JobKind::Drain, Some(epoch)) if state == JobState::Done => {
                 reject(Reason::JobNodeInUse { job: job.id, epoch })
             }
-            (JobKind::Drain, _) if state != JobState::Done => reject(Reason::JobDrains { job: job.id }),
+            (JobKind::Drain, _) if state != JobState::Done => {
+                reject(Reason::JobDrains { job: job.id })
+            }
             (JobKind::Remove, _) => reject(Reason::JobRemoves { job: job.id }),
             _ => Ok(state),
         }
@@ -176,7 +213,12 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Changes the state of a job, with an entry in its log.
-    pub(crate) fn change_job(&mut self, mut job: JobRecord, state: JobState, note: JobNote) -> ApplyResult {
+    pub(crate) fn change_job(
+        &mut self,
+        mut job: JobRecord,
+        state: JobState,
+        note: JobNote,
+    ) -> ApplyResult {
         job.log.push((self.wall_ms, note));
         self.put_job(JobRecord { state, ..job }).map(|job| job_response(&job))
     }
@@ -184,7 +226,8 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn put_job(&mut self, job: JobRecord) -> Result<JobRecord, ApplyError> {
         let is_over = job.state.is_over();
         let ended_ms = is_over.then_some(self.wall_ms);
-        let job = JobRecord { updated_ms: self.wall_ms, ended_ms, log: newest_lines(job.log), ..job };
+        let job =
+            JobRecord { updated_ms: self.wall_ms, ended_ms, log: newest_lines(job.log), ..job };
         if self.view().job(job.id)?.is_none_or(|known| known.state != job.state) {
             self.event(EventKind::JobChanged { job: job.id, state: job.state })?;
         }
@@ -197,7 +240,8 @@ impl ApplyContext<'_, '_> {
 
     /// Removes the oldest ended jobs.
     fn prune_ended_jobs(&mut self, just_ended: JobId) -> Result<(), ApplyError> {
-        let mut over: Vec<_> = self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
+        let mut over: Vec<_> =
+            self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
         if self.view().upgrade()?.has_track_changes() {
             // somebody may be waiting for a long job that has ended after many short ones
             over.sort_by_key(|job| (job.id == just_ended, job.ended_ms));

@@ -21,7 +21,11 @@ use crate::meta::table::{
 
 impl ApplyContext<'_, '_> {
     /// Records the misplaced replicas that a part of the version being written names.
-    pub(crate) fn record_misplaced(&mut self, mut asset: AssetRecord, part: &Part) -> Result<(), ApplyError> {
+    pub(crate) fn record_misplaced(
+        &mut self,
+        mut asset: AssetRecord,
+        part: &Part,
+    ) -> Result<(), ApplyError> {
         if part.misplaced.is_empty() {
             return Ok(());
         }
@@ -37,8 +41,11 @@ impl ApplyContext<'_, '_> {
             let row = parts::to_row(asset.id, named);
             if self.txn.load::<MisplacedRows>(&row)?.is_some() {
                 if injected!(MissingReplicaUncounted) {
-                    let counted =
-                        if named.handoff.is_some() { &mut asset.handoffs } else { &mut asset.missing_replicas };
+                    let counted = if named.handoff.is_some() {
+                        &mut asset.handoffs
+                    } else {
+                        &mut asset.missing_replicas
+                    };
                     *counted = counted.saturating_sub(1);
                 }
                 continue;
@@ -71,16 +78,28 @@ struct PartPlacement {
 
 impl PartPlacement {
     fn of(groups: &[ChunkGroup], layout: &Layout, misplaced: &[MisplacedReplica]) -> Self {
-        let mut placement = Self { groups: BTreeMap::new(), members: Vec::new(), handoffs: BTreeMap::new() };
+        let mut placement =
+            Self { groups: BTreeMap::new(), members: Vec::new(), handoffs: BTreeMap::new() };
         for named in misplaced {
-            placement.handoffs.entry((named.chunk, named.location)).or_default().insert(named.handoff);
+            placement
+                .handoffs
+                .entry((named.chunk, named.location))
+                .or_default()
+                .insert(named.handoff);
         }
         let mut seen = BTreeSet::new();
         for group in groups.iter().filter(|group| seen.insert(group.key)) {
             let number = placement.members.len();
-            placement.members.push(group.replica_locations(layout).map(|(node, chunk)| (chunk.hash, node)).collect());
+            placement.members.push(
+                group.replica_locations(layout).map(|(node, chunk)| (chunk.hash, node)).collect(),
+            );
             for (node, chunk) in group.replica_locations(layout) {
-                placement.groups.entry((chunk.hash, node)).or_insert((chunk.bytes, Vec::new())).1.push(number);
+                placement
+                    .groups
+                    .entry((chunk.hash, node))
+                    .or_insert((chunk.bytes, Vec::new()))
+                    .1
+                    .push(number);
             }
         }
         placement
@@ -88,13 +107,19 @@ impl PartPlacement {
 
     /// The length of the misplaced chunk. Refuses one that does not belong on that node, and a handoff node that
     /// already holds another member of the group: one failure would cost both.
-    fn check(&self, named: &MisplacedReplica, layout: &Layout, layouts: &[Layout]) -> Result<u32, ApplyError> {
+    fn check(
+        &self,
+        named: &MisplacedReplica,
+        layout: &Layout,
+        layouts: &[Layout],
+    ) -> Result<u32, ApplyError> {
         let Some((bytes, groups)) = self.groups.get(&(named.chunk, named.location)) else {
             let (chunk, node) = (named.chunk, named.location);
             return reject(Reason::ChunkNotPlaced { epoch: layout.epoch, chunk, node });
         };
         let Some(handoff) = named.handoff else { return Ok(*bytes) };
-        let is_usable = |listed: &LayoutNode| listed.id == handoff && listed.desired_state == DesiredState::In;
+        let is_usable =
+            |listed: &LayoutNode| listed.id == handoff && listed.desired_state == DesiredState::In;
         if !layouts.iter().flat_map(|layout| &layout.nodes).any(is_usable) {
             return reject(Reason::HandoffNotInLayout { handoff, epoch: layout.epoch });
         }
@@ -117,9 +142,13 @@ impl PartPlacement {
     /// counted: it is unknown in which of them they are misplaced.
     fn is_only_handoff(&self, handoff: NodeId, named: &MisplacedReplica, group: usize) -> bool {
         let mut others = self.members[group].iter().filter(|(_, node)| *node != named.location);
-        let is_handed_off =
-            |place: &ReplicaLocation| self.handoffs.get(place).is_some_and(|nodes| nodes.contains(&Some(handoff)));
-        let is_of_one = |place: &ReplicaLocation| self.groups.get(place).is_some_and(|(_, groups)| groups.len() == 1);
-        self.is_outside_group(handoff, group) && !others.any(|place| is_handed_off(place) && is_of_one(place))
+        let is_handed_off = |place: &ReplicaLocation| {
+            self.handoffs.get(place).is_some_and(|nodes| nodes.contains(&Some(handoff)))
+        };
+        let is_of_one = |place: &ReplicaLocation| {
+            self.groups.get(place).is_some_and(|(_, groups)| groups.len() == 1)
+        };
+        self.is_outside_group(handoff, group)
+            && !others.any(|place| is_handed_off(place) && is_of_one(place))
     }
 }

@@ -69,7 +69,11 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
 
 /// Whether this state accepts a command.
 pub(crate) fn would_accept(view: &View<'_>, command: Command) -> bool {
-    let answer = apply_once(&mut Txn::new(view.tables), 0, &CommandEntry { wall_ms: 0, client: None, command });
+    let answer = apply_once(
+        &mut Txn::new(view.tables),
+        0,
+        &CommandEntry { wall_ms: 0, client: None, command },
+    );
     answer.is_ok_and(|answer| answer.into_result().is_ok())
 }
 
@@ -99,9 +103,15 @@ impl ApplyContext<'_, '_> {
             Command::NodeUpdate { node, spec, dirs } => self.node_update(*node, spec, dirs),
             Command::Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
             Command::NodeJoin { key, spec } => self.node_join(*key, spec),
-            Command::NodeSet { node, zone, weight_milli } => self.node_set(*node, zone.as_deref(), *weight_milli),
-            Command::NodeSetDesiredState { node, desired_state } => self.node_set_desired_state(*node, *desired_state),
-            Command::NodeRemove { node, layout, lost, job } => self.node_remove(*node, layout.as_ref(), *lost, *job),
+            Command::NodeSet { node, zone, weight_milli } => {
+                self.node_set(*node, zone.as_deref(), *weight_milli)
+            }
+            Command::NodeSetDesiredState { node, desired_state } => {
+                self.node_set_desired_state(*node, *desired_state)
+            }
+            Command::NodeRemove { node, layout, lost, job } => {
+                self.node_remove(*node, layout.as_ref(), *lost, *job)
+            }
             Command::LayoutSet { layout } => self.layout_set(layout),
             Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
             Command::NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
@@ -119,7 +129,9 @@ impl ApplyContext<'_, '_> {
             }
             Command::UploadTakeOver { upload, node } => self.upload_take_over(*upload, *node),
             Command::LeaseRenew { upload, ballot } => self.lease_renew(*upload, *ballot),
-            Command::PartPut { asset, version, ballot, part } => self.part_put(*asset, *version, *ballot, part),
+            Command::PartPut { asset, version, ballot, part } => {
+                self.part_put(*asset, *version, *ballot, part)
+            }
             Command::OriginalStored { upload, ballot, source, track, sidecars } => {
                 self.original_stored(*upload, *ballot, source, track, sidecars)
             }
@@ -127,24 +139,39 @@ impl ApplyContext<'_, '_> {
             Command::Commit { upload, ballot, tracks, source, failure } => {
                 self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref())
             }
-            Command::UploadFail { upload, ballot, code, reason } => self.upload_fail(*upload, *ballot, code, reason),
+            Command::UploadFail { upload, ballot, code, reason } => {
+                self.upload_fail(*upload, *ballot, code, reason)
+            }
             Command::UploadAbort { upload } => self.upload_abort(*upload),
-            Command::VideoEdit { video, expected_revision: expected, title, description, tags_set, tags_unset } => {
+            Command::VideoEdit {
+                video,
+                expected_revision: expected,
+                title,
+                description,
+                tags_set,
+                tags_unset,
+            } => {
                 let edit = videos::VideoChanges { title, description, tags_set, tags_unset };
                 self.video_edit(*video, *expected, &edit)
             }
             Command::VideoTrash { video } => self.video_trash(*video),
             Command::VideoRestore { video } => self.video_restore(*video),
             Command::VideoPurge { video } => self.video_purge(*video),
-            Command::AssetPlaced { asset, version, epoch, term } => self.asset_placed(*asset, *version, *epoch, *term),
+            Command::AssetPlaced { asset, version, epoch, term } => {
+                self.asset_placed(*asset, *version, *epoch, *term)
+            }
             Command::AssetDamaged { asset, version, damaged, term } => {
                 self.asset_damaged(*asset, *version, *damaged, *term)
             }
-            Command::VersionBegin { asset, scheme, epoch, term } => self.version_begin(*asset, *scheme, *epoch, *term),
+            Command::VersionBegin { asset, scheme, epoch, term } => {
+                self.version_begin(*asset, *scheme, *epoch, *term)
+            }
             Command::VersionCommit { asset, version, tracks, term } => {
                 self.version_commit(*asset, *version, tracks, *term)
             }
-            Command::VersionAbort { asset, version, term } => self.version_abort(*asset, *version, *term),
+            Command::VersionAbort { asset, version, term } => {
+                self.version_abort(*asset, *version, *term)
+            }
             Command::EncodeRequest { asset, renditions, is_automatic } => {
                 self.encode_request(*asset, renditions, *is_automatic)
             }
@@ -152,10 +179,16 @@ impl ApplyContext<'_, '_> {
             Command::TrackRenew { asset, version, bytes_done, bytes_total } => {
                 self.track_renew(*asset, *version, *bytes_done, *bytes_total)
             }
-            Command::TrackCommit { asset, version, track } => self.track_commit(*asset, *version, track),
-            Command::TrackAbort { asset, version, failure } => self.track_abort(*asset, *version, failure.as_deref()),
+            Command::TrackCommit { asset, version, track } => {
+                self.track_commit(*asset, *version, track)
+            }
+            Command::TrackAbort { asset, version, failure } => {
+                self.track_abort(*asset, *version, failure.as_deref())
+            }
             Command::TrackRemove { asset, track } => self.track_remove(*asset, track),
-            Command::RedundancySet { video, redundancy } => self.redundancy_set(*video, *redundancy),
+            Command::RedundancySet { video, redundancy } => {
+                self.redundancy_set(*video, *redundancy)
+            }
             Command::ViewsAdd { counts } => self.views_add(counts),
             Command::JobPut { job, term } => self.job_put(job, *term),
             Command::JobControl { job, action } => self.job_control(*job, *action),

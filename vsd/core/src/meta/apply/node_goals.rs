@@ -19,7 +19,11 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn node_set_desired_state(&mut self, id: NodeId, desired_state: DesiredState) -> ApplyResult {
+    pub(crate) fn node_set_desired_state(
+        &mut self,
+        id: NodeId,
+        desired_state: DesiredState,
+    ) -> ApplyResult {
         let node = self.require_registered_node(id)?;
         let was = node.desired_state;
         if desired_state != DesiredState::In {
@@ -51,10 +55,18 @@ impl ApplyContext<'_, '_> {
     }
 
     fn open_drain(&mut self, node: NodeId) -> Result<JobRecord, ApplyError> {
-        self.open_job(JobRecord { node: Some(node), ..JobRecord::new(JobKind::Drain, JobState::Running, "") })
+        self.open_job(JobRecord {
+            node: Some(node),
+            ..JobRecord::new(JobKind::Drain, JobState::Running, "")
+        })
     }
 
-    fn open_remove(&mut self, node: NodeId, drain: Option<&JobRecord>, remove: Option<&JobRecord>) -> ApplyResult {
+    fn open_remove(
+        &mut self,
+        node: NodeId,
+        drain: Option<&JobRecord>,
+        remove: Option<&JobRecord>,
+    ) -> ApplyResult {
         if let Some(remove) = remove {
             return Ok(job_response(remove));
         }
@@ -63,24 +75,27 @@ impl ApplyContext<'_, '_> {
             None => self.open_drain(node)?.id,
         };
         let remove = JobRecord::new(JobKind::Remove, JobState::Waiting, "");
-        self.open_job(JobRecord { node: Some(node), depends_on: Some(after), ..remove }).map(|job| job_response(&job))
+        self.open_job(JobRecord { node: Some(node), depends_on: Some(after), ..remove })
+            .map(|job| job_response(&job))
     }
 
     /// Refuses a change after which no node would accept chunks.
     pub(crate) fn check_not_last_storage_node(&self, node: &NodeRecord) -> Result<(), ApplyError> {
-        let accepts_chunks = |node: &NodeRecord| node.desired_state == DesiredState::In && node.has_role(Role::Storage);
-        self.check_other_node_remains(node, Role::Storage, accepts_chunks, |node, other| Reason::LastStorageNode {
-            node,
-            other,
+        let accepts_chunks = |node: &NodeRecord| {
+            node.desired_state == DesiredState::In && node.has_role(Role::Storage)
+        };
+        self.check_other_node_remains(node, Role::Storage, accepts_chunks, |node, other| {
+            Reason::LastStorageNode { node, other }
         })
     }
 
     /// Refuses a removal that could never end, because a node has to keep the metadata.
     fn check_not_last_metadata_node(&self, node: &NodeRecord) -> Result<(), ApplyError> {
-        let stays = |node: &NodeRecord| node.desired_state != DesiredState::Out && node.has_role(Role::Metadata);
-        self.check_other_node_remains(node, Role::Metadata, stays, |node, other| Reason::LastMetadataNode {
-            node,
-            other,
+        let stays = |node: &NodeRecord| {
+            node.desired_state != DesiredState::Out && node.has_role(Role::Metadata)
+        };
+        self.check_other_node_remains(node, Role::Metadata, stays, |node, other| {
+            Reason::LastMetadataNode { node, other }
         })
     }
 
@@ -93,7 +108,8 @@ impl ApplyContext<'_, '_> {
         counts: fn(&NodeRecord) -> bool,
         reason: fn(NodeId, Option<NodeId>) -> Reason,
     ) -> Result<(), ApplyError> {
-        let others: Vec<_> = nodes::all(self.txn)?.into_iter().filter(|other| other.id != node.id).collect();
+        let others: Vec<_> =
+            nodes::all(self.txn)?.into_iter().filter(|other| other.id != node.id).collect();
         if !counts(node) || others.iter().any(counts) {
             return Ok(());
         }
@@ -102,11 +118,16 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Ends the jobs of a node that was just removed. A drain is cancelled when the node's chunks were given up.
-    pub(crate) fn end_jobs_of_removed(&mut self, node: NodeId, lost: bool) -> Result<(), ApplyError> {
+    pub(crate) fn end_jobs_of_removed(
+        &mut self,
+        node: NodeId,
+        lost: bool,
+    ) -> Result<(), ApplyError> {
         for job in self.open_jobs_of(node)? {
             let is_cancelled = lost && job.kind == JobKind::Drain;
             let state = if is_cancelled { JobState::Cancelled } else { JobState::Done };
-            let note = if lost { JobNote::NodeGivenUp { node } } else { JobNote::NodeRemoved { node } };
+            let note =
+                if lost { JobNote::NodeGivenUp { node } } else { JobNote::NodeRemoved { node } };
             self.change_job(job, state, note)?;
         }
         Ok(())
@@ -120,7 +141,11 @@ impl ApplyContext<'_, '_> {
         let Some(cluster) = self.view().cluster()? else { return Ok(Response::Done) };
         let moves_stopped_until = cluster.moves_stopped_until.max(epoch);
         self.txn.put::<Cluster>(&(), &ClusterRecord { moves_stopped_until, ..cluster });
-        for job in self.open_jobs()?.into_iter().filter(|job| job.kind == JobKind::Move && epoch == current) {
+        for job in self
+            .open_jobs()?
+            .into_iter()
+            .filter(|job| job.kind == JobKind::Move && epoch == current)
+        {
             self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
         }
         Ok(Response::Done)
@@ -128,7 +153,10 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn moves_start(&mut self) -> ApplyResult {
         if let Some(cluster) = self.view().cluster()? {
-            self.txn.put::<Cluster>(&(), &ClusterRecord { moves_stopped_until: Epoch::default(), ..cluster });
+            self.txn.put::<Cluster>(
+                &(),
+                &ClusterRecord { moves_stopped_until: Epoch::default(), ..cluster },
+            );
         }
         Ok(Response::Done)
     }

@@ -26,12 +26,19 @@ const PATH_CHARS_MAX: usize = 4_096;
 
 impl ApplyContext<'_, '_> {
     /// Replaces the node's list of directories: new ones get an id, absent ones become missing.
-    pub(crate) fn update_dirs(&mut self, node: NodeId, specs: &[DirSpec]) -> Result<Vec<DirId>, ApplyError> {
+    pub(crate) fn update_dirs(
+        &mut self,
+        node: NodeId,
+        specs: &[DirSpec],
+    ) -> Result<Vec<DirId>, ApplyError> {
         let known = self.view().dirs_of(node)?;
         for absent in known.iter().filter(|dir| specs.iter().all(|spec| spec.key != dir.key)) {
             if absent.state != DirState::Missing {
                 let fault = absent.uncleared_fault().map(str::to_owned);
-                self.txn.put::<Dirs>(&absent.id, &DirRecord { state: DirState::Missing, fault, ..absent.clone() });
+                self.txn.put::<Dirs>(
+                    &absent.id,
+                    &DirRecord { state: DirState::Missing, fault, ..absent.clone() },
+                );
                 self.event(EventKind::DirMissing { dir: absent.id, node })?;
             }
         }
@@ -42,7 +49,12 @@ impl ApplyContext<'_, '_> {
         Ok(ids)
     }
 
-    fn update_dir(&mut self, node: NodeId, spec: &DirSpec, known: Option<&DirRecord>) -> Result<DirId, ApplyError> {
+    fn update_dir(
+        &mut self,
+        node: NodeId,
+        spec: &DirSpec,
+        known: Option<&DirRecord>,
+    ) -> Result<DirId, ApplyError> {
         let id = match known {
             Some(dir) => dir.id,
             None => {
@@ -101,7 +113,11 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Node { node: node.id, dirs: vec![] })
     }
 
-    pub(crate) fn register(&mut self, spec: &NodeSpec, key: Option<Uuid>) -> Result<NodeRecord, ApplyError> {
+    pub(crate) fn register(
+        &mut self,
+        spec: &NodeSpec,
+        key: Option<Uuid>,
+    ) -> Result<NodeRecord, ApplyError> {
         self.check_build(spec)?;
         let reused = match injected!(NodeIdReused) {
             true => nodes::all(self.txn)?.into_iter().find(|node| node.removed),
@@ -112,13 +128,19 @@ impl ApplyContext<'_, '_> {
             None => NodeId(counters::allocate(self.txn, Counter::Node)?),
         };
         let incarnation = self.incarnation()?;
-        let node = NodeRecord { incarnation, ..NodeRecord::new(id, spec.clone(), self.wall_ms, key) };
+        let node =
+            NodeRecord { incarnation, ..NodeRecord::new(id, spec.clone(), self.wall_ms, key) };
         self.txn.put::<Nodes>(&id, &node);
         self.event(EventKind::NodeJoined { node: id })?;
         Ok(node)
     }
 
-    pub(crate) fn node_update(&mut self, id: NodeId, spec: &NodeSpec, dirs: &[DirSpec]) -> ApplyResult {
+    pub(crate) fn node_update(
+        &mut self,
+        id: NodeId,
+        spec: &NodeSpec,
+        dirs: &[DirSpec],
+    ) -> ApplyResult {
         check_node(spec)?;
         check_dirs(dirs)?;
         self.check_build(spec)?;
@@ -128,7 +150,12 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Node { node: id, dirs })
     }
 
-    pub(crate) fn node_readmit(&mut self, id: NodeId, addr: &str, key: Option<Uuid>) -> ApplyResult {
+    pub(crate) fn node_readmit(
+        &mut self,
+        id: NodeId,
+        addr: &str,
+        key: Option<Uuid>,
+    ) -> ApplyResult {
         let incarnation = self.incarnation()?;
         if self.view().node(id)?.is_none() {
             return reject(Reason::NodeNotInIncarnation { node: id, incarnation });
@@ -153,7 +180,12 @@ impl ApplyContext<'_, '_> {
         Ok(self.view().cluster()?.map_or(0, |cluster| cluster.incarnation.into()))
     }
 
-    pub(crate) fn node_set(&mut self, id: NodeId, zone: Option<&str>, weight_milli: Option<u32>) -> ApplyResult {
+    pub(crate) fn node_set(
+        &mut self,
+        id: NodeId,
+        zone: Option<&str>,
+        weight_milli: Option<u32>,
+    ) -> ApplyResult {
         let mut node = self.require_registered_node(id)?;
         if let Some(zone) = zone {
             check_text(Subject::Zone, zone, NODE_TEXT_CHARS_MAX)?;
@@ -195,7 +227,10 @@ impl ApplyContext<'_, '_> {
         if let Some(job) = job {
             self.check_remove_job_running(job, id)?;
         }
-        if nodes::all(self.txn)?.iter().all(|other| other.id == id || !other.has_role(Role::Metadata)) {
+        if nodes::all(self.txn)?
+            .iter()
+            .all(|other| other.id == id || !other.has_role(Role::Metadata))
+        {
             return reject(Reason::LastMetadataNode { node: id, other: None });
         }
         let held = self.may_hold_chunks(id)?;
@@ -222,10 +257,9 @@ impl ApplyContext<'_, '_> {
 
     /// Refuses a removal whose job is not the running one of this node.
     fn check_remove_job_running(&self, job: JobId, id: NodeId) -> Result<(), ApplyError> {
-        let runs = self
-            .open_jobs_of(id)?
-            .into_iter()
-            .any(|open| open.id == job && open.kind == JobKind::Remove && open.state == JobState::Running);
+        let runs = self.open_jobs_of(id)?.into_iter().any(|open| {
+            open.id == job && open.kind == JobKind::Remove && open.state == JobState::Running
+        });
         if runs { Ok(()) } else { reject(Reason::JobNotRemoving { job, node: id }) }
     }
 
@@ -245,8 +279,11 @@ impl ApplyContext<'_, '_> {
 }
 
 pub(crate) fn check_node(spec: &NodeSpec) -> Result<(), ApplyError> {
-    for (what, text) in [(Subject::Address, &spec.addr), (Subject::Zone, &spec.zone), (Subject::Version, &spec.version)]
-    {
+    for (what, text) in [
+        (Subject::Address, &spec.addr),
+        (Subject::Zone, &spec.zone),
+        (Subject::Version, &spec.version),
+    ] {
         check_text(what, text, NODE_TEXT_CHARS_MAX)?;
     }
     Ok(())

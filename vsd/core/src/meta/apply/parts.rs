@@ -39,8 +39,16 @@ struct TrackTotals {
 }
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn part_put(&mut self, asset: AssetId, version: Version, ballot: Ballot, bytes: &[u8]) -> ApplyResult {
-        let Some(record) = self.view().asset(asset)?.filter(|asset| asset.state != AssetState::Dead) else {
+    pub(crate) fn part_put(
+        &mut self,
+        asset: AssetId,
+        version: Version,
+        ballot: Ballot,
+        bytes: &[u8],
+    ) -> ApplyResult {
+        let Some(record) =
+            self.view().asset(asset)?.filter(|asset| asset.state != AssetState::Dead)
+        else {
             return reject(Reason::AssetDead { asset });
         };
         check_ballot(&record, ballot)?;
@@ -62,7 +70,9 @@ impl ApplyContext<'_, '_> {
         if is_pending && record.track_lease().is_none() && !part.misplaced.is_empty() {
             return reject(Reason::MisplacedReplacement);
         }
-        if !is_pending && !matches!(record.status, IngestStatus::Uploading | IngestStatus::Processing) {
+        if !is_pending
+            && !matches!(record.status, IngestStatus::Uploading | IngestStatus::Processing)
+        {
             return reject(Reason::AssetComplete { asset });
         }
         self.txn.put::<Parts>(&id, &PartBytes(bytes.to_vec()));
@@ -77,7 +87,9 @@ impl ApplyContext<'_, '_> {
         if self.view().asset(asset)?.is_none_or(|asset| asset.state == AssetState::Dead) {
             return reject(Reason::AssetDead { asset });
         }
-        pages.iter().for_each(|page| self.txn.put::<IndexPages>(&(asset, page.track, page.no), page));
+        pages
+            .iter()
+            .for_each(|page| self.txn.put::<IndexPages>(&(asset, page.track, page.no), page));
         Ok(Response::Done)
     }
 
@@ -95,7 +107,11 @@ impl ApplyContext<'_, '_> {
         }
         let sum = self.sum_parts(asset.id, version, scheme, track)?;
         if (sum.bytes, sum.segments, sum.chunks) != (track.bytes, track.segments, track.chunks) {
-            return reject(Reason::TrackBytes { track: track.name.clone(), bytes: sum.bytes, expected: track.bytes });
+            return reject(Reason::TrackBytes {
+                track: track.name.clone(),
+                bytes: sum.bytes,
+                expected: track.bytes,
+            });
         }
         if sum.parity_bytes != track.parity_bytes {
             let (bytes, expected) = (sum.parity_bytes, track.parity_bytes);
@@ -105,7 +121,11 @@ impl ApplyContext<'_, '_> {
     }
 
     /// The hash of what a track plays in the current version.
-    pub(crate) fn track_content_hash(&self, asset: &AssetRecord, track: &Track) -> Result<Hash, ApplyError> {
+    pub(crate) fn track_content_hash(
+        &self,
+        asset: &AssetRecord,
+        track: &Track,
+    ) -> Result<Hash, ApplyError> {
         Ok(self.sum_parts(asset.id, asset.version, asset.scheme, track)?.content_hash.finish())
     }
 
@@ -136,7 +156,8 @@ impl ApplyContext<'_, '_> {
 
 impl TrackTotals {
     fn add(&mut self, part: &Part) {
-        self.segments = self.segments.saturating_add(u32::try_from(part.segments.len()).unwrap_or(u32::MAX));
+        self.segments =
+            self.segments.saturating_add(u32::try_from(part.segments.len()).unwrap_or(u32::MAX));
         self.stripes = self.stripes.saturating_add(count(part.parity.len()));
         for parity in part.parity.iter().flat_map(|stripe| &stripe.chunks) {
             self.parity_bytes = self.parity_bytes.saturating_add(parity.bytes.into());
@@ -180,7 +201,10 @@ fn check_track_form(track: &Track) -> Result<(), ApplyError> {
     if !is_track_name(&track.name) {
         return reject(Reason::InvalidTrackName);
     }
-    for text in [Some(&track.codec), track.language.as_ref(), track.transcoded_from.as_ref()].into_iter().flatten() {
+    for text in [Some(&track.codec), track.language.as_ref(), track.transcoded_from.as_ref()]
+        .into_iter()
+        .flatten()
+    {
         check_text(Subject::TrackText, text, TRACK_TEXT_CHARS_MAX)?;
     }
     if track.init.len() > INIT_BYTES_MAX || track.parts.len() > TRACK_PARTS_MAX {

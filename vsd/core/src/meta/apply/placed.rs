@@ -73,7 +73,11 @@ impl ApplyContext<'_, '_> {
     }
 
     /// The same, if this is its current version.
-    fn require_current_version(&self, id: AssetId, version: Version) -> Result<AssetRecord, ApplyError> {
+    fn require_current_version(
+        &self,
+        id: AssetId,
+        version: Version,
+    ) -> Result<AssetRecord, ApplyError> {
         let asset = self.require_live_asset(id)?;
         if asset.version != version {
             return reject(Reason::OtherVersion { asset: id, current: asset.version, version });
@@ -88,7 +92,9 @@ impl ApplyContext<'_, '_> {
         }
         match asset.pending {
             Some(_) if injected!(PlacedWhilePending) => Ok(()),
-            Some(pending) => reject(Reason::VersionPending { asset: asset.id, version: pending.version }),
+            Some(pending) => {
+                reject(Reason::VersionPending { asset: asset.id, version: pending.version })
+            }
             None => Ok(()),
         }
     }
@@ -105,7 +111,8 @@ impl ApplyContext<'_, '_> {
         if epoch < since {
             return reject(Reason::PlacedByNewerLayout { asset: asset.id, since, epoch });
         }
-        let (Some(from), Some(to)) = (self.view().layout(since)?, self.view().layout(epoch)?) else {
+        let (Some(from), Some(to)) = (self.view().layout(since)?, self.view().layout(epoch)?)
+        else {
             return reject(Reason::NoLayout { epoch });
         };
         for listed in &to.nodes {
@@ -127,8 +134,10 @@ impl ApplyContext<'_, '_> {
     /// A node that has slots in one layout and none in the other, and that no operator drained or removed.
     fn missing_node(&self, from: &Layout, to: &Layout) -> Result<Option<NodeId>, ApplyError> {
         for node in nodes_with_slots(from).difference(&nodes_with_slots(to)) {
-            let is_leaving =
-                to.nodes.iter().any(|listed| listed.id == *node && listed.desired_state != DesiredState::In);
+            let is_leaving = to
+                .nodes
+                .iter()
+                .any(|listed| listed.id == *node && listed.desired_state != DesiredState::In);
             let is_removed = self.view().node(*node)?.is_some_and(|node| node.removed);
             if !is_leaving && !is_removed {
                 return Ok(Some(*node));
@@ -140,5 +149,11 @@ impl ApplyContext<'_, '_> {
 
 /// The nodes that have slots.
 fn nodes_with_slots(layout: &Layout) -> BTreeSet<NodeId> {
-    layout.slots().iter().flatten().filter_map(|&at| layout.nodes.get(usize::from(at))).map(|node| node.id).collect()
+    layout
+        .slots()
+        .iter()
+        .flatten()
+        .filter_map(|&at| layout.nodes.get(usize::from(at)))
+        .map(|node| node.id)
+        .collect()
 }

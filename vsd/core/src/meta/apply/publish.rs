@@ -9,8 +9,8 @@ use vs_core::{
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
 use crate::meta::table::{
     assets::{
-        AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus, SOURCE_STREAMS_MAX, SourceInfo,
-        dedup_key,
+        AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
+        SOURCE_STREAMS_MAX, SourceInfo, dedup_key,
     },
     events::EventKind,
     rejection::{Reason, Subject},
@@ -35,8 +35,12 @@ impl ApplyContext<'_, '_> {
         }
         let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
         let (sha256, bytes) = match upload.phase {
-            UploadPhase::Received { sha256, bytes } if upload.options.keep_original => (sha256, bytes),
-            UploadPhase::Stored { .. } => return Ok(Response::Listed { video: upload.video, asset: asset.id }),
+            UploadPhase::Received { sha256, bytes } if upload.options.keep_original => {
+                (sha256, bytes)
+            }
+            UploadPhase::Stored { .. } => {
+                return Ok(Response::Listed { video: upload.video, asset: asset.id });
+            }
             _ => return reject(Reason::OriginalNotExpected),
         };
         check_source(source)?;
@@ -87,7 +91,9 @@ impl ApplyContext<'_, '_> {
                 check_source(source)?;
                 asset.source = Some(source.clone());
             }
-            (UploadPhase::Received { sha256, bytes }, Some(source)) if !upload.options.keep_original => {
+            (UploadPhase::Received { sha256, bytes }, Some(source))
+                if !upload.options.keep_original =>
+            {
                 let (sha256, bytes) = (*sha256, *bytes);
                 check_source(source)?;
                 if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
@@ -119,12 +125,19 @@ impl ApplyContext<'_, '_> {
         Ok(video)
     }
 
-    fn finish_upload(&mut self, upload: UploadRecord, asset: &AssetRecord, failure: Option<&str>) -> ApplyResult {
+    fn finish_upload(
+        &mut self,
+        upload: UploadRecord,
+        asset: &AssetRecord,
+        failure: Option<&str>,
+    ) -> ApplyResult {
         self.txn.put::<Assets>(&asset.id, asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
         for shown in self.view().videos_of(asset.id, u32::MAX)? {
             self.event(match failure {
-                Some(reason) => EventKind::VideoFailed { video: shown.id, reason: reason.to_owned() },
+                Some(reason) => {
+                    EventKind::VideoFailed { video: shown.id, reason: reason.to_owned() }
+                }
                 None => EventKind::VideoReady { video: shown.id },
             })?;
         }
@@ -138,7 +151,12 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Refuses tracks that the asset cannot have, and a failure that does not fit its state.
-    fn check_tracks(&self, asset: &AssetRecord, tracks: &[Track], failure: Option<&str>) -> Result<(), ApplyError> {
+    fn check_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+        failure: Option<&str>,
+    ) -> Result<(), ApplyError> {
         match failure {
             Some(_) if !tracks.is_empty() => return reject(Reason::FailureWithTracks),
             Some(_) if asset.tracks.is_empty() => return reject(Reason::NothingStored),
@@ -148,7 +166,11 @@ impl ApplyContext<'_, '_> {
         self.check_new_tracks(asset, tracks)
     }
 
-    pub(crate) fn check_new_tracks(&self, asset: &AssetRecord, tracks: &[Track]) -> Result<(), ApplyError> {
+    pub(crate) fn check_new_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+    ) -> Result<(), ApplyError> {
         check_count(
             Subject::Tracks,
             asset.tracks.len().saturating_add(tracks.len()),
@@ -170,7 +192,9 @@ impl ApplyContext<'_, '_> {
 fn check_source(source: &SourceInfo) -> Result<(), ApplyError> {
     check_count(Subject::Streams, source.streams.len(), SOURCE_STREAMS_MAX)?;
     let texts = source.streams.iter().flat_map(|stream| {
-        [Some(&stream.kind), Some(&stream.codec), stream.language.as_ref(), stream.note.as_ref()].into_iter().flatten()
+        [Some(&stream.kind), Some(&stream.codec), stream.language.as_ref(), stream.note.as_ref()]
+            .into_iter()
+            .flatten()
     });
     std::iter::once(&source.container)
         .chain(texts)

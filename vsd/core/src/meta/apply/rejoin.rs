@@ -19,11 +19,20 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn node_rejoin(&mut self, key: Uuid, spec: &NodeSpec, previous: NodeId) -> ApplyResult {
+    pub(crate) fn node_rejoin(
+        &mut self,
+        key: Uuid,
+        spec: &NodeSpec,
+        previous: NodeId,
+    ) -> ApplyResult {
         check_node(spec)?;
-        let Some(old) = self.view().node(previous)? else { return reject(Reason::NoNode { node: previous }) };
+        let Some(old) = self.view().node(previous)? else {
+            return reject(Reason::NoNode { node: previous });
+        };
         match nodes::all(self.txn)?.into_iter().find(|node| node.previous_ids.contains(&previous)) {
-            Some(node) if node.key == Some(key) => return Ok(Response::Node { node: node.id, dirs: vec![] }),
+            Some(node) if node.key == Some(key) => {
+                return Ok(Response::Node { node: node.id, dirs: vec![] });
+            }
             Some(node) => return reject(Reason::NodeReplaced { node: previous, by: node.id }),
             None => {}
         }
@@ -38,7 +47,10 @@ impl ApplyContext<'_, '_> {
             self.txn.put::<Dirs>(&dir.id, &DirRecord { node: node.id, ..dir.clone() });
         }
         let epoch = layouts::next_epoch(self.txn)?;
-        let layout = self.view().current_layout()?.and_then(|layout| layout.with_successor(epoch, previous, node.id));
+        let layout = self
+            .view()
+            .current_layout()?
+            .and_then(|layout| layout.with_successor(epoch, previous, node.id));
         self.node_remove(previous, layout.as_ref(), true, None)?;
         if !old.removed && old.desired_state != DesiredState::In {
             self.node_set_desired_state(node.id, old.desired_state)?;

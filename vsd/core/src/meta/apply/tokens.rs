@@ -12,7 +12,11 @@ use crate::meta::table::{
 impl ApplyContext<'_, '_> {
     pub(super) fn token_add(&mut self, token: &TokenRecord) -> Result<(), ApplyError> {
         if let Some(known) = self.view().token(token.hash)? {
-            return if known.account == token.account { Ok(()) } else { reject(Reason::TokenExists) };
+            return if known.account == token.account {
+                Ok(())
+            } else {
+                reject(Reason::TokenExists)
+            };
         }
         check_text(Subject::Label, &token.label, TITLE_CHARS_MAX)?;
         token.account.map(|account| self.require_account(account)).transpose()?;
@@ -25,10 +29,18 @@ impl ApplyContext<'_, '_> {
         if own.clone().count() < ACCOUNT_TOKENS_MAX {
             check_count(Subject::Tokens, others.len() + 1, TOKENS_MAX)?;
         } else {
-            let replaceable = own.filter(|other| other.ended_ms(now_ms).is_some() || other.grant == Grant::Session);
-            match replaceable.min_by_key(|other| (other.ended_ms(now_ms).is_none(), other.created_ms)) {
+            let replaceable = own
+                .filter(|other| other.ended_ms(now_ms).is_some() || other.grant == Grant::Session);
+            match replaceable
+                .min_by_key(|other| (other.ended_ms(now_ms).is_none(), other.created_ms))
+            {
                 Some(oldest) => self.txn.delete::<Tokens>(&oldest.hash),
-                None => return reject(Reason::TooMany { what: Subject::Tokens, limit: ACCOUNT_TOKENS_MAX }),
+                None => {
+                    return reject(Reason::TooMany {
+                        what: Subject::Tokens,
+                        limit: ACCOUNT_TOKENS_MAX,
+                    });
+                }
             }
         }
         self.txn.put::<Tokens>(&token.hash, &TokenRecord { created_ms: now_ms, ..token.clone() });
@@ -47,8 +59,11 @@ impl ApplyContext<'_, '_> {
         account: AccountId,
         is_meant: impl Fn(&TokenRecord) -> bool,
     ) -> Result<(), ApplyError> {
-        let mut meant =
-            self.view().tokens()?.into_iter().filter(|token| token.account == Some(account) && is_meant(token));
+        let mut meant = self
+            .view()
+            .tokens()?
+            .into_iter()
+            .filter(|token| token.account == Some(account) && is_meant(token));
         meant.try_for_each(|token| self.token_revoke(token.hash))
     }
 

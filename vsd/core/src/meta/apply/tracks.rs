@@ -34,7 +34,12 @@ use crate::meta::{
 const ENCODE_JOBS_MAX: usize = JOBS_OPEN_MAX / 2;
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn encode_request(&mut self, id: AssetId, renditions: &[String], is_automatic: bool) -> ApplyResult {
+    pub(crate) fn encode_request(
+        &mut self,
+        id: AssetId,
+        renditions: &[String],
+        is_automatic: bool,
+    ) -> ApplyResult {
         let asset = self.require_changeable_asset(id)?;
         check_count(Subject::Renditions, renditions.len(), TRACKS_MAX)?;
         if !renditions.iter().all(|name| is_track_name(name)) {
@@ -43,16 +48,21 @@ impl ApplyContext<'_, '_> {
         if is_automatic && asset.has_automatic_job {
             return Ok(Response::Done);
         }
-        self.txn
-            .put::<Assets>(&id, &AssetRecord { has_automatic_job: asset.has_automatic_job || is_automatic, ..asset });
+        self.txn.put::<Assets>(
+            &id,
+            &AssetRecord { has_automatic_job: asset.has_automatic_job || is_automatic, ..asset },
+        );
         let open = self.open_encode_jobs()?;
-        if let Some(same) = open.iter().find(|job| job.asset == Some(id) && job.renditions == renditions) {
+        if let Some(same) =
+            open.iter().find(|job| job.asset == Some(id) && job.renditions == renditions)
+        {
             return Ok(job_response(same));
         }
         if open.len() >= ENCODE_JOBS_MAX {
             return reject(Reason::JobLimit { limit: ENCODE_JOBS_MAX });
         }
-        let title = self.view().videos_of(id, 1)?.pop().map(|video| video.title).unwrap_or_default();
+        let title =
+            self.view().videos_of(id, 1)?.pop().map(|video| video.title).unwrap_or_default();
         let job = JobRecord {
             asset: Some(id),
             renditions: renditions.to_vec(),
@@ -61,12 +71,18 @@ impl ApplyContext<'_, '_> {
         self.open_job(job).map(|job| job_response(&job))
     }
 
-    pub(crate) fn track_begin(&mut self, id: AssetId, node: NodeId, job: Option<JobId>) -> ApplyResult {
+    pub(crate) fn track_begin(
+        &mut self,
+        id: AssetId,
+        node: NodeId,
+        job: Option<JobId>,
+    ) -> ApplyResult {
         self.require_registered_node(node)?;
         let asset = self.require_changeable_asset(id)?;
         // a worker that has restarted does not wait for its own lease
-        let is_over =
-            |lease: TrackLease| lease.until < self.now || (job.is_some() && (lease.node, lease.job) == (node, job));
+        let is_over = |lease: TrackLease| {
+            lease.until < self.now || (job.is_some() && (lease.node, lease.job) == (node, job))
+        };
         if asset.track_lease().is_some_and(is_over) {
             self.drop_pending(asset)?;
         }
@@ -84,14 +100,26 @@ impl ApplyContext<'_, '_> {
                 return reject(Reason::JobNotWaiting { job: job.id });
             }
             if has_renditions(&asset, &job) {
-                return self.put_job(JobRecord { state: JobState::Done, ..job }).map(|job| job_response(&job));
+                return self
+                    .put_job(JobRecord { state: JobState::Done, ..job })
+                    .map(|job| job_response(&job));
             }
             self.check_staying(&asset)?;
-            self.change_job(JobRecord { node: Some(node), ..job }, JobState::Running, JobNote::TakenBy { node })?;
+            self.change_job(
+                JobRecord { node: Some(node), ..job },
+                JobState::Running,
+                JobNote::TakenBy { node },
+            )?;
         }
-        let (version, scheme, epoch) = (asset.highest_version.next(), asset.scheme, asset.placement_epoch);
+        let (version, scheme, epoch) =
+            (asset.highest_version.next(), asset.scheme, asset.placement_epoch);
         asset.highest_version = version;
-        asset.pending = Some(PendingVersion { version, scheme, epoch, lease: Some(self.new_lease(node, job)?) });
+        asset.pending = Some(PendingVersion {
+            version,
+            scheme,
+            epoch,
+            lease: Some(self.new_lease(node, job)?),
+        });
         layouts::add_epoch_ref(self.txn, epoch)?;
         self.txn.put::<Assets>(&id, &asset);
         Ok(Response::Pending { asset: id, version, ballot: asset.ballot, scheme, epoch })
@@ -115,7 +143,12 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    pub(crate) fn track_commit(&mut self, id: AssetId, version: Version, track: &Track) -> ApplyResult {
+    pub(crate) fn track_commit(
+        &mut self,
+        id: AssetId,
+        version: Version,
+        track: &Track,
+    ) -> ApplyResult {
         let current = self.require_live_asset(id)?;
         if current.version >= version && current.tracks.contains(track) {
             return Ok(Response::Done);
@@ -126,7 +159,8 @@ impl ApplyContext<'_, '_> {
         asset.tracks.push(track.clone());
         if let Some(job) = lease.job {
             let mut job = self.require_job(job)?;
-            let state = if has_renditions(&asset, &job) { JobState::Done } else { JobState::Waiting };
+            let state =
+                if has_renditions(&asset, &job) { JobState::Done } else { JobState::Waiting };
             if state == JobState::Done {
                 job.bytes_done = job.bytes_total;
             }
@@ -141,7 +175,12 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    pub(crate) fn track_abort(&mut self, id: AssetId, version: Version, failure: Option<&str>) -> ApplyResult {
+    pub(crate) fn track_abort(
+        &mut self,
+        id: AssetId,
+        version: Version,
+        failure: Option<&str>,
+    ) -> ApplyResult {
         let (asset, lease) = self.require_track_writer(id, version)?;
         if let Some((job, why)) = lease.job.zip(failure) {
             let note = JobNote::Text(why.chars().take(JOB_TEXT_CHARS_MAX).collect());
@@ -162,7 +201,9 @@ impl ApplyContext<'_, '_> {
             });
         };
         let first = |kind| asset.tracks.iter().position(|track| track.kind == kind);
-        if [first(TrackKind::Original), first(TrackKind::Video).or(first(TrackKind::Audio))].contains(&Some(at)) {
+        if [first(TrackKind::Original), first(TrackKind::Video).or(first(TrackKind::Audio))]
+            .contains(&Some(at))
+        {
             return reject(Reason::TrackNeeded { track: name.to_owned() });
         }
         asset.tracks.remove(at);
@@ -180,8 +221,12 @@ impl ApplyContext<'_, '_> {
 
     /// Drops what a job was writing.
     pub(crate) fn stop_encoding(&mut self, job: &JobRecord) -> Result<(), ApplyError> {
-        let is_written = |asset: &AssetRecord| asset.track_lease().is_some_and(|lease| lease.job == Some(job.id));
-        self.live_asset(job.asset)?.filter(is_written).map_or(Ok(()), |asset| self.drop_pending(asset))
+        let is_written = |asset: &AssetRecord| {
+            asset.track_lease().is_some_and(|lease| lease.job == Some(job.id))
+        };
+        self.live_asset(job.asset)?
+            .filter(is_written)
+            .map_or(Ok(()), |asset| self.drop_pending(asset))
     }
 
     pub(crate) fn open_encode_jobs(&self) -> Result<Vec<JobRecord>, ApplyError> {
@@ -189,7 +234,11 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Stores the parts of the asset's tracks under a new version.
-    fn raise_version(&mut self, asset: &mut AssetRecord, version: Version) -> Result<(), ApplyError> {
+    fn raise_version(
+        &mut self,
+        asset: &mut AssetRecord,
+        version: Version,
+    ) -> Result<(), ApplyError> {
         for track in &asset.tracks {
             for (no, _) in (0..).zip(&track.parts) {
                 let id = |version| (asset.id, version, track.ballot, track.name.clone(), no);
@@ -206,12 +255,15 @@ impl ApplyContext<'_, '_> {
     /// Refuses an asset that can move to the current layout.
     fn check_staying(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
         let current = self.view().current_epoch()?.unwrap_or_default();
-        let is_stopped = self.view().cluster()?.is_some_and(|cluster| cluster.moves_stopped_until >= current);
+        let is_stopped =
+            self.view().cluster()?.is_some_and(|cluster| cluster.moves_stopped_until >= current);
         if asset.placement_epoch == current || is_stopped || asset.damaged {
             return Ok(());
         }
         let members = |epoch| {
-            self.view().layout(epoch).map(|layout| layout.map_or(0, |layout| layout.width().min(asset.scheme.width())))
+            self.view()
+                .layout(epoch)
+                .map(|layout| layout.map_or(0, |layout| layout.width().min(asset.scheme.width())))
         };
         // repair does not move it to fewer nodes
         if members(current)? < members(asset.placement_epoch)? {
@@ -222,7 +274,11 @@ impl ApplyContext<'_, '_> {
     }
 
     fn new_lease(&self, node: NodeId, job: Option<JobId>) -> Result<TrackLease, ApplyError> {
-        Ok(TrackLease { node, job, until: self.now.plus_ms(self.view().setting(SettingName::UploadLease)?) })
+        Ok(TrackLease {
+            node,
+            job,
+            until: self.now.plus_ms(self.view().setting(SettingName::UploadLease)?),
+        })
     }
 
     fn require_changeable_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
@@ -233,9 +289,17 @@ impl ApplyContext<'_, '_> {
         if asset.is_finished() { Ok(asset) } else { reject(Reason::AssetUnfinished { asset: id }) }
     }
 
-    fn require_track_writer(&self, id: AssetId, version: Version) -> Result<(AssetRecord, TrackLease), ApplyError> {
+    fn require_track_writer(
+        &self,
+        id: AssetId,
+        version: Version,
+    ) -> Result<(AssetRecord, TrackLease), ApplyError> {
         let asset = self.require_live_asset(id)?;
-        match asset.pending.filter(|pending| pending.version == version).and_then(|pending| pending.lease) {
+        match asset
+            .pending
+            .filter(|pending| pending.version == version)
+            .and_then(|pending| pending.lease)
+        {
             Some(lease) => Ok((asset, lease)),
             None => reject(Reason::VersionNotPending { asset: id, version }),
         }

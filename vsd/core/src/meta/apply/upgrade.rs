@@ -20,15 +20,21 @@ use crate::meta::{
 ///
 /// # Errors
 /// When the tables cannot be read.
-pub fn blocked_by_old_node(tables: &dyn KvStore, command: &Command) -> Result<Option<Rejection>, TableError> {
+pub fn blocked_by_old_node(
+    tables: &dyn KvStore,
+    command: &Command,
+) -> Result<Option<Rejection>, TableError> {
     let needed = command.version();
 
     // a node without its log cannot announce its upgrade, and never reads that log again
-    let is_replaced = |node| matches!(command, Command::NodeRejoin { previous, .. } if *previous == node);
-    let mut readers = nodes::all(tables)?.into_iter().filter(|node| !node.removed && !is_replaced(node.id));
+    let is_replaced =
+        |node| matches!(command, Command::NodeRejoin { previous, .. } if *previous == node);
+    let mut readers =
+        nodes::all(tables)?.into_iter().filter(|node| !node.removed && !is_replaced(node.id));
     let older = readers.find(|node| node.spec.command_version() < needed);
     let has = View::new(tables).upgrade()?.version;
-    let is_held = needed >= FIRST_HELD_VERSION && has < needed && !matches!(command, Command::Upgrade { .. });
+    let is_held =
+        needed >= FIRST_HELD_VERSION && has < needed && !matches!(command, Command::Upgrade { .. });
     let held = is_held.then_some(Reason::VersionNotRaised { has, needed });
     Ok(older.map(|node| Reason::NotUpgraded { node: node.id, needed }).or(held).map(Into::into))
 }
@@ -54,7 +60,8 @@ fn can_go_back(tables: &dyn KvStore) -> Result<bool, TableError> {
 }
 
 fn possible_step(tables: &dyn KvStore) -> Result<Option<Command>, TableError> {
-    let (record, step) = (View::new(tables).upgrade()?, Command::Upgrade { version: COMMAND_VERSION });
+    let (record, step) =
+        (View::new(tables).upgrade()?, Command::Upgrade { version: COMMAND_VERSION });
     let is_done = record.version >= COMMAND_VERSION && record.has_age_index();
     Ok((!is_done && blocked_by_old_node(tables, &step)?.is_none()).then_some(step))
 }
@@ -66,7 +73,8 @@ impl ApplyContext<'_, '_> {
             return Err(ApplyError::Rejected(rejection));
         }
         let before = self.view().upgrade()?;
-        let mut record = UpgradeRecord { version: version.max(before.version), indexed_until: None };
+        let mut record =
+            UpgradeRecord { version: version.max(before.version), indexed_until: None };
         if record.updates_age_index() && !before.has_age_index() {
             let page = self.view().videos(before.indexed_until, PAGE_ITEMS_MAX)?;
             page.iter().for_each(|video| videos::add_to_v4_indexes(self.txn, video));

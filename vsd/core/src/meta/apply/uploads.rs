@@ -26,8 +26,9 @@ use crate::meta::{
         response::Response,
         settings::SettingName,
         uploads::{
-            FILE_NAME_CHARS_MAX, OnDuplicate, REASON_CHARS_MAX, RENDITION_CHARS_MAX, RENDITIONS_MAX, Redundancy,
-            TrackOptions, UploadEnd, UploadPhase, UploadRecord, Uploads,
+            FILE_NAME_CHARS_MAX, OnDuplicate, REASON_CHARS_MAX, RENDITION_CHARS_MAX,
+            RENDITIONS_MAX, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord,
+            Uploads,
         },
     },
 };
@@ -105,7 +106,11 @@ impl ApplyContext<'_, '_> {
 
     fn create_asset(&mut self, upload: &UploadRecord) -> Result<(), ApplyError> {
         // decoding a layout costs more than all else of an upload's commands, and only stripes depend on its width
-        let layout = if upload.redundancy == Redundancy::Erasure { self.view().layout(upload.since)? } else { None };
+        let layout = if upload.redundancy == Redundancy::Erasure {
+            self.view().layout(upload.since)?
+        } else {
+            None
+        };
         let room = layout.map_or(0, |layout| layout.width());
         let asset = AssetRecord {
             id: upload.asset,
@@ -152,7 +157,13 @@ impl ApplyContext<'_, '_> {
         })
     }
 
-    pub(crate) fn upload_received(&mut self, id: UploadId, ballot: Ballot, sha256: Hash, bytes: u64) -> ApplyResult {
+    pub(crate) fn upload_received(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        sha256: Hash,
+        bytes: u64,
+    ) -> ApplyResult {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
         }
@@ -206,13 +217,24 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    pub(crate) fn upload_fail(&mut self, id: UploadId, ballot: Ballot, code: &str, reason: &str) -> ApplyResult {
+    pub(crate) fn upload_fail(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        code: &str,
+        reason: &str,
+    ) -> ApplyResult {
         if code.parse::<ErrorCode>().is_err() {
             return reject(Reason::UnknownErrorCode);
         }
         check_text(Subject::FailureReason, reason, REASON_CHARS_MAX)?;
-        let end = UploadEnd::Failed { code: code.to_owned(), reason: Reason::Text(reason.to_owned()) };
-        if self.view().upload(id)?.is_some_and(|upload| upload.phase == UploadPhase::Ended(end.clone())) {
+        let end =
+            UploadEnd::Failed { code: code.to_owned(), reason: Reason::Text(reason.to_owned()) };
+        if self
+            .view()
+            .upload(id)?
+            .is_some_and(|upload| upload.phase == UploadPhase::Ended(end.clone()))
+        {
             return Ok(Response::Done);
         }
         let (upload, asset) = self.require_upload_writer(id, ballot)?;
@@ -220,7 +242,11 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn upload_abort(&mut self, id: UploadId) -> ApplyResult {
-        if self.view().upload(id)?.is_some_and(|upload| upload.phase == UploadPhase::Ended(UploadEnd::Aborted)) {
+        if self
+            .view()
+            .upload(id)?
+            .is_some_and(|upload| upload.phase == UploadPhase::Ended(UploadEnd::Aborted))
+        {
             return Ok(Response::Done);
         }
         let (upload, asset) = self.require_open_upload(id)?;
@@ -228,7 +254,12 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Ends an upload and deletes its asset.
-    pub(crate) fn discard_upload(&mut self, upload: UploadRecord, asset: AssetRecord, end: UploadEnd) -> ApplyResult {
+    pub(crate) fn discard_upload(
+        &mut self,
+        upload: UploadRecord,
+        asset: AssetRecord,
+        end: UploadEnd,
+    ) -> ApplyResult {
         if asset.state != AssetState::Open {
             return reject(Reason::UploadStored { video: upload.video });
         }
@@ -238,7 +269,10 @@ impl ApplyContext<'_, '_> {
     }
 
     /// An upload that has not ended, and its asset.
-    pub(crate) fn require_open_upload(&self, id: UploadId) -> Result<(UploadRecord, AssetRecord), ApplyError> {
+    pub(crate) fn require_open_upload(
+        &self,
+        id: UploadId,
+    ) -> Result<(UploadRecord, AssetRecord), ApplyError> {
         let Some(upload) = self.view().upload(id)? else {
             return reject(Reason::NoUpload { upload: id });
         };
@@ -263,7 +297,11 @@ impl ApplyContext<'_, '_> {
     }
 
     /// The earlier answer, if the writer that ended the upload repeats its command.
-    pub(crate) fn repeated_response(&self, id: UploadId, ballot: Ballot) -> Result<Option<Response>, ApplyError> {
+    pub(crate) fn repeated_response(
+        &self,
+        id: UploadId,
+        ballot: Ballot,
+    ) -> Result<Option<Response>, ApplyError> {
         let upload = self.view().upload(id)?.filter(|upload| upload.ballot == ballot);
         Ok(upload.and_then(|upload| match &upload.phase {
             UploadPhase::Ended(end) => Some(ended_upload_response(&upload, end)),
@@ -300,7 +338,10 @@ pub(crate) fn check_redundancy(redundancy: Redundancy) -> Result<(), ApplyError>
 
 fn check_options(options: &TrackOptions) -> Result<(), ApplyError> {
     check_count(Subject::Renditions, options.renditions.len(), RENDITIONS_MAX)?;
-    options.renditions.iter().try_for_each(|name| check_text(Subject::RenditionName, name, RENDITION_CHARS_MAX))
+    options
+        .renditions
+        .iter()
+        .try_for_each(|name| check_text(Subject::RenditionName, name, RENDITION_CHARS_MAX))
 }
 
 pub(crate) fn check_title(title: &str) -> Result<(), ApplyError> {

@@ -19,7 +19,13 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn version_begin(&mut self, id: AssetId, scheme: Scheme, epoch: Epoch, term: LeaderTerm) -> ApplyResult {
+    pub(crate) fn version_begin(
+        &mut self,
+        id: AssetId,
+        scheme: Scheme,
+        epoch: Epoch,
+        term: LeaderTerm,
+    ) -> ApplyResult {
         self.check_term(term)?;
         check_scheme(scheme)?;
         let mut asset = self.require_live_asset(id)?;
@@ -29,7 +35,12 @@ impl ApplyContext<'_, '_> {
         }
         let room = self.check_target_layout(&asset, scheme, epoch)?.width();
         if scheme.is_erasure_coded() && room < scheme.width() {
-            return reject(Reason::TooFewNodes { scheme, needed: scheme.width(), epoch, nodes: room });
+            return reject(Reason::TooFewNodes {
+                scheme,
+                needed: scheme.width(),
+                epoch,
+                nodes: room,
+            });
         }
         let version = asset.highest_version.next();
         asset.highest_version = version;
@@ -51,7 +62,8 @@ impl ApplyContext<'_, '_> {
         if asset.version == version && asset.tracks == tracks {
             return Ok(Response::Done);
         }
-        let Some(pending) = asset.pending.filter(|pending| pending.version == version && pending.lease.is_none())
+        let Some(pending) =
+            asset.pending.filter(|pending| pending.version == version && pending.lease.is_none())
         else {
             return reject(Reason::VersionNotPending { asset: id, version });
         };
@@ -60,7 +72,8 @@ impl ApplyContext<'_, '_> {
         layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
         let (has_new_scheme, was_damaged) = (asset.scheme != pending.scheme, asset.damaged);
         asset.pending = None;
-        (asset.version, asset.scheme, asset.placement_epoch) = (version, pending.scheme, pending.epoch);
+        (asset.version, asset.scheme, asset.placement_epoch) =
+            (version, pending.scheme, pending.epoch);
         asset.tracks = tracks.to_vec();
         asset.damaged = false;
         asset.clear_misplaced();
@@ -76,7 +89,12 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    pub(crate) fn version_abort(&mut self, id: AssetId, version: Version, term: LeaderTerm) -> ApplyResult {
+    pub(crate) fn version_abort(
+        &mut self,
+        id: AssetId,
+        version: Version,
+        term: LeaderTerm,
+    ) -> ApplyResult {
         self.check_term(term)?;
         let asset = self.require_live_asset(id)?;
         if version > asset.highest_version || version == asset.version {
@@ -93,7 +111,10 @@ impl ApplyContext<'_, '_> {
         let dropped = asset.pending.take();
         self.txn.put::<Assets>(&asset.id, &asset);
         if let Some(pending) = dropped {
-            let job = pending.lease.and_then(|lease| lease.job).map_or(Ok(None), |job| self.view().job(job))?;
+            let job = pending
+                .lease
+                .and_then(|lease| lease.job)
+                .map_or(Ok(None), |job| self.view().job(job))?;
             if let Some(job) = job.filter(|job| job.state == JobState::Running) {
                 self.put_job(JobRecord { state: JobState::Waiting, ..job })?;
             }
@@ -115,8 +136,12 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::TrackCount { asset: asset.id, tracks: asset.tracks.len() });
         }
         for (old, new) in asset.tracks.iter().zip(tracks) {
-            let kept =
-                Track { ballot: old.ballot, parts: old.parts.clone(), parity_bytes: old.parity_bytes, ..new.clone() };
+            let kept = Track {
+                ballot: old.ballot,
+                parts: old.parts.clone(),
+                parity_bytes: old.parity_bytes,
+                ..new.clone()
+            };
             let plays = self.check_track(asset, pending.version, pending.scheme, new)?;
             if kept != *old || plays != self.track_content_hash(asset, old)? {
                 return reject(Reason::TrackChanged { track: new.name.clone() });

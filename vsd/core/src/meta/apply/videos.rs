@@ -32,7 +32,12 @@ pub(crate) struct VideoChanges<'a> {
 }
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn video_edit(&mut self, id: VideoId, expected: Option<u64>, edit: &VideoChanges<'_>) -> ApplyResult {
+    pub(crate) fn video_edit(
+        &mut self,
+        id: VideoId,
+        expected: Option<u64>,
+        edit: &VideoChanges<'_>,
+    ) -> ApplyResult {
         let before = self.require_video(id)?;
         if let Some(expected) = expected.filter(|expected| *expected != before.revision) {
             return reject(Reason::OtherRevision { revision: before.revision, expected });
@@ -54,7 +59,11 @@ impl ApplyContext<'_, '_> {
         self.store_video_change(video, EventKind::VideoEdited { video: id })
     }
 
-    pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&BTreeSet<AccountId>>) -> ApplyResult {
+    pub(super) fn viewers_set(
+        &mut self,
+        id: VideoId,
+        viewers: Option<&BTreeSet<AccountId>>,
+    ) -> ApplyResult {
         let mut video = self.require_video(id)?;
         if video.access.viewers.as_ref() == viewers {
             return Ok(unchanged(&video));
@@ -101,7 +110,9 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         videos::remove(self.txn, video.id)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
-        self.update_usage(&video.access, |owner| owner.video_bytes = owner.video_bytes.saturating_sub(bytes))?;
+        self.update_usage(&video.access, |owner| {
+            owner.video_bytes = owner.video_bytes.saturating_sub(bytes)
+        })?;
         self.event(EventKind::VideoPurged { video: video.id, title: video.title })?;
         let is_last = self.view().videos_of(video.asset, 1)?.is_empty();
         if (is_last || injected!(SharedAssetPurged))
@@ -122,7 +133,10 @@ impl ApplyContext<'_, '_> {
         }
         if let Some(asset) = self.view().asset(video.asset)? {
             let (before, no_migration_until) = (asset.redundancy, ClusterTime::default());
-            self.txn.put::<Assets>(&video.asset, &AssetRecord { redundancy, no_migration_until, ..asset });
+            self.txn.put::<Assets>(
+                &video.asset,
+                &AssetRecord { redundancy, no_migration_until, ..asset },
+            );
             if before != redundancy {
                 self.event(EventKind::RedundancyChanged { video: id, redundancy })?;
             }
@@ -131,7 +145,11 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn views_add(&mut self, counts: &BTreeMap<VideoId, u64>) -> ApplyResult {
-        check_count(Subject::Videos, counts.len(), usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX))?;
+        check_count(
+            Subject::Videos,
+            counts.len(),
+            usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX),
+        )?;
         let viewed_ms = self.view().upgrade()?.has_track_changes().then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {

@@ -233,7 +233,8 @@ impl AssetRecord {
     /// Whether its current version is complete.
     #[must_use]
     pub fn is_finished(&self) -> bool {
-        self.state == AssetState::Live && matches!(self.status, IngestStatus::Ready | IngestStatus::Failed { .. })
+        self.state == AssetState::Live
+            && matches!(self.status, IngestStatus::Ready | IngestStatus::Failed { .. })
     }
 
     /// Whether an upload of the same file can use this asset.
@@ -341,7 +342,10 @@ mod tests {
             source: Some(SourceInfo {
                 container: text.to_owned(),
                 duration_us: number,
-                streams: vec![SourceStream { note: Some(text.to_owned()), ..SourceStream::default() }],
+                streams: vec![SourceStream {
+                    note: Some(text.to_owned()),
+                    ..SourceStream::default()
+                }],
                 missing_us: None,
             }),
             tracks: vec![track],
@@ -377,8 +381,13 @@ mod tests {
             keep_original,
         };
         let content = Hash::of(b"video");
-        let keys = [options(&[], true), options(&[], false), options(&["720p"], true), options(&["72", "0p"], true)]
-            .map(|options| dedup_key(&content, &options));
+        let keys = [
+            options(&[], true),
+            options(&[], false),
+            options(&["720p"], true),
+            options(&["72", "0p"], true),
+        ]
+        .map(|options| dedup_key(&content, &options));
         for (i, key) in keys.iter().enumerate() {
             assert!(!keys[..i].contains(key));
         }

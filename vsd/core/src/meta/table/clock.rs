@@ -44,7 +44,9 @@ impl KeyPart for ClusterTime {
 /// A leader and its term. They sort in the order in which they came to lead, as Raft votes do.
 ///
 /// openraft lets a node take over a term from its leader with a lower id, so a term alone does not identify a leader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 #[serde(from = "StoredTerm", into = "StoredTerm")]
 pub struct LeaderTerm {
     pub term: u64,
@@ -155,7 +157,10 @@ mod tests {
         // the second takes over the same term
         for next in [LeaderTerm::new(2, NodeId(1)), LeaderTerm::new(1, NodeId(2))] {
             assert_eq!(clock.after_tick(next, 300).now, ClusterTime(1_300));
-            assert_eq!(clock.after_tick(next, 300).after_tick(first, 9_000).now, ClusterTime(1_300));
+            assert_eq!(
+                clock.after_tick(next, 300).after_tick(first, 9_000).now,
+                ClusterTime(1_300)
+            );
         }
     }
 

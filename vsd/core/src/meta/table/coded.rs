@@ -31,13 +31,22 @@ macro_rules! stored_as_text {
 
                     fn visit_str<E>(self, text: &str) -> Result<$name, E> {
                         let mut json = serde_json::Deserializer::from_str(text);
-                        let code = $name::deserialize(&mut json).and_then(|code| json.end().map(|()| code));
-                        let bare =
-                            || $name::deserialize(serde::de::value::StrDeserializer::<serde_json::Error>::new(text));
-                        Ok(code.or_else(|_| bare()).unwrap_or_else(|_| $name::Text(text.to_owned())))
+                        let code = $name::deserialize(&mut json)
+                            .and_then(|code| json.end().map(|()| code));
+                        let bare = || {
+                            $name::deserialize(
+                                serde::de::value::StrDeserializer::<serde_json::Error>::new(text),
+                            )
+                        };
+                        Ok(code
+                            .or_else(|_| bare())
+                            .unwrap_or_else(|_| $name::Text(text.to_owned())))
                     }
 
-                    fn visit_map<A: serde::de::MapAccess<'de>>(self, map: A) -> Result<$name, A::Error> {
+                    fn visit_map<A: serde::de::MapAccess<'de>>(
+                        self,
+                        map: A,
+                    ) -> Result<$name, A::Error> {
                         $name::deserialize(serde::de::value::MapAccessDeserializer::new(map))
                     }
                 }

@@ -46,7 +46,11 @@ pub(crate) fn allocate(txn: &mut Txn<'_>, counter: Counter) -> Result<u64, Table
 }
 
 /// Continues with the first number of an incarnation.
-pub(crate) fn start_incarnation(txn: &mut Txn<'_>, counter: Counter, incarnation: u16) -> Result<(), TableError> {
+pub(crate) fn start_incarnation(
+    txn: &mut Txn<'_>,
+    counter: Counter,
+    incarnation: u16,
+) -> Result<(), TableError> {
     let number = peek_next(txn, counter)?.max(u64::from(incarnation) << INCARNATION_BIT);
     txn.put::<Counters>(&(counter as u8), &number);
     Ok(())
@@ -77,7 +81,10 @@ mod tests {
     fn numbers_start_at_one_and_differ() {
         let tables = MemKvStore::default();
         let mut txn = Txn::new(&tables);
-        assert_eq!([allocate(&mut txn, Counter::Asset), allocate(&mut txn, Counter::Asset)], [Ok(1), Ok(2)]);
+        assert_eq!(
+            [allocate(&mut txn, Counter::Asset), allocate(&mut txn, Counter::Asset)],
+            [Ok(1), Ok(2)]
+        );
         assert_eq!(allocate(&mut txn, Counter::Node), Ok(1));
     }
 }

@@ -85,7 +85,8 @@ mod tests {
     use crate::meta::table_def::test::round_trip;
 
     fn dir(id: u64, text: &str) -> (DirId, DirRecord) {
-        let states = [DirState::Ok, DirState::ReadOnly { reason: text.to_owned() }, DirState::Missing];
+        let states =
+            [DirState::Ok, DirState::ReadOnly { reason: text.to_owned() }, DirState::Missing];
         let state = states[usize::from(id.to_le_bytes()[0]) % states.len()].clone();
         let key = Uuid::from_u128(id.into());
         (

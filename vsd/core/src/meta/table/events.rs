@@ -206,13 +206,17 @@ mod tests {
                 &b"\x01\x81\xaadir_mended\x82\xa3dir\x01\xa4node\x02"[..],
                 EventKind::DirFaultCleared { dir: DirId(1), node: NodeId(2) },
             ),
-            (b"\x01\x81\xacasset_mended\x81\xa5asset\x03", EventKind::AssetFullyPlaced { asset: AssetId(3) }),
+            (
+                b"\x01\x81\xacasset_mended\x81\xa5asset\x03",
+                EventKind::AssetFullyPlaced { asset: AssetId(3) },
+            ),
         ] {
             assert_eq!(vs_core::codec::encode(&kind), stored);
             assert_eq!(vs_core::codec::decode(stored), Ok(kind));
         }
         let upload = UploadId::from_random([1; 16]);
-        let stored = vs_core::codec::encode(&EventKind::UploadTakenOver { upload, node: NodeId(2) });
+        let stored =
+            vs_core::codec::encode(&EventKind::UploadTakenOver { upload, node: NodeId(2) });
         assert!(stored.starts_with(b"\x01\x81\xacupload_taken\x82\xa6upload"));
     }
 }

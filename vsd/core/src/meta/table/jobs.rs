@@ -95,7 +95,9 @@ impl fmt::Display for JobNote {
             Self::Cancelled => f.write_str("cancelled"),
             Self::RetryOf { job } => write!(f, "retry of job {job}"),
             Self::NodeRemoved { node } => write!(f, "{node} was removed"),
-            Self::NodeGivenUp { node } => write!(f, "{node} was removed, and the chunks on it were given up"),
+            Self::NodeGivenUp { node } => {
+                write!(f, "{node} was removed, and the chunks on it were given up")
+            }
             Self::TakenBy { node } => write!(f, "taken by {node}"),
             Self::TrackAdded { track } => write!(f, "{track} is ready"),
             Self::Text(text) => f.write_str(text),
@@ -171,9 +173,15 @@ impl JobRecord {
     #[must_use]
     pub fn title(&self) -> Cow<'_, str> {
         match (self.kind, self.node) {
-            (JobKind::Drain, Some(node)) if self.description.is_empty() => format!("drain {node}").into(),
-            (JobKind::Remove, Some(node)) if self.description.is_empty() => format!("remove {node}").into(),
-            (JobKind::Encode, _) => format!("{}: {}", self.renditions.join(", "), self.description).into(),
+            (JobKind::Drain, Some(node)) if self.description.is_empty() => {
+                format!("drain {node}").into()
+            }
+            (JobKind::Remove, Some(node)) if self.description.is_empty() => {
+                format!("remove {node}").into()
+            }
+            (JobKind::Encode, _) => {
+                format!("{}: {}", self.renditions.join(", "), self.description).into()
+            }
             _ => self.description.as_str().into(),
         }
     }
@@ -209,7 +217,8 @@ mod tests {
         let record = JobRecord {
             renditions: vec!["720p".to_owned()],
             id: JobId(id),
-            kind: [JobKind::Drain, JobKind::Remove, JobKind::Migrate][usize::from(number.to_le_bytes()[0]) % 3],
+            kind: [JobKind::Drain, JobKind::Remove, JobKind::Migrate]
+                [usize::from(number.to_le_bytes()[0]) % 3],
             state: JobState::Cancelled,
             began_ms: number,
             updated_ms: number,
@@ -222,7 +231,10 @@ mod tests {
             node: Some(NodeId(number)),
             asset: Some(AssetId(number)),
             depends_on: Some(JobId(number)),
-            log: vec![(number, JobNote::Text(what.clone())), (number, JobNote::RetryOf { job: JobId(number) })],
+            log: vec![
+                (number, JobNote::Text(what.clone())),
+                (number, JobNote::RetryOf { job: JobId(number) }),
+            ],
             description: what,
         };
         (JobId(id), record)
@@ -247,10 +259,16 @@ mod tests {
 
     #[test]
     fn node_jobs_are_titled_by_kind_and_node() {
-        let job =
-            |kind, text: &str| JobRecord { node: Some(NodeId(2)), ..JobRecord::new(kind, JobState::Running, text) };
+        let job = |kind, text: &str| JobRecord {
+            node: Some(NodeId(2)),
+            ..JobRecord::new(kind, JobState::Running, text)
+        };
         assert_eq!(job(JobKind::Drain, "").title(), "drain n2");
         assert_eq!(job(JobKind::Remove, "").title(), "remove n2");
-        assert_eq!(job(JobKind::Drain, "n2 is emptied").title(), "n2 is emptied", "stored by an earlier build");
+        assert_eq!(
+            job(JobKind::Drain, "n2 is emptied").title(),
+            "n2 is emptied",
+            "stored by an earlier build"
+        );
     }
 }

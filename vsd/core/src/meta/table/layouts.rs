@@ -87,14 +87,21 @@ pub(crate) fn may_hold_chunks(layout: &Layout, node: NodeId) -> bool {
 
 /// The epoch of the first layout by which a node with these ids may get chunks.
 pub(crate) fn first_placing_on(layouts: &[Layout], ids: &[NodeId]) -> Option<Epoch> {
-    layouts.iter().find(|layout| ids.iter().any(|id| may_hold_chunks(layout, *id))).map(|layout| layout.epoch)
+    layouts
+        .iter()
+        .find(|layout| ids.iter().any(|id| may_hold_chunks(layout, *id)))
+        .map(|layout| layout.epoch)
 }
 
 /// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor needed by an asset.
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
-    let oldest = epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch).filter(|_| !injected!(EpochForgottenTooEarly));
+    let oldest = epochs_in_use(txn)?
+        .first()
+        .map(|(epoch, _)| *epoch)
+        .filter(|_| !injected!(EpochForgottenTooEarly));
     let needed = oldest.or(current_epoch(txn)?).unwrap_or_default();
-    for (epoch, _) in range::<Layouts>(txn, &[Layouts::TAG], &key::<Layouts>(&needed), PRUNED_MAX)? {
+    for (epoch, _) in range::<Layouts>(txn, &[Layouts::TAG], &key::<Layouts>(&needed), PRUNED_MAX)?
+    {
         txn.delete::<Layouts>(&epoch);
         txn.delete::<EpochRefCounts>(&epoch);
     }
@@ -116,7 +123,8 @@ mod tests {
     use crate::meta::table_def::test::round_trip;
 
     fn layout(epoch: u64, zone: String, weight_milli: u32) -> (Epoch, Layout) {
-        let node = LayoutNode { id: NodeId(1), zone, weight_milli, desired_state: DesiredState::In };
+        let node =
+            LayoutNode { id: NodeId(1), zone, weight_milli, desired_state: DesiredState::In };
         (Epoch(epoch), Layout::new(Epoch(epoch), vec![node], vec![vec![0]; 4]).expect("valid"))
     }
 

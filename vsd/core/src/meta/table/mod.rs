@@ -26,14 +26,18 @@ pub mod uploads;
 pub mod videos;
 
 pub use accounts::{AccountRecord, AccountRole, Scope, VideoAccess};
-pub use assets::{AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream};
+pub use assets::{
+    AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream,
+};
 pub use audit::{AuditEntry, AuditFacts};
 pub use clients::{ClientId, ClientRecord};
 pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};
 pub use cluster::ClusterRecord;
 pub use dirs::{DirRecord, DirSpec, DirState};
 pub use events::{EVENTS_MAX, Event, EventKind};
-pub use jobs::{JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState};
+pub use jobs::{
+    JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState,
+};
 pub use nodes::{NODES_MAX, NodeRecord, NodeSpec, Role};
 pub use rejection::{Reason, Rejection, Subject};
 pub use response::Response;

@@ -30,7 +30,8 @@ pub enum Role {
 }
 
 impl Role {
-    pub const ALL: [Self; 5] = [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker];
+    pub const ALL: [Self; 5] =
+        [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker];
     /// The roles in the log. No rule depends on the others, and earlier builds cannot decode them: heartbeats tell them.
     pub const REGISTERED: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
 
@@ -91,7 +92,8 @@ impl NodeSpec {
     /// The newest commands that the node applies.
     #[must_use]
     pub fn command_version(&self) -> u32 {
-        let announced = self.version.split_once(COMMANDS_SEPARATOR).and_then(|(_, number)| number.parse().ok());
+        let announced =
+            self.version.split_once(COMMANDS_SEPARATOR).and_then(|(_, number)| number.parse().ok());
         announced.unwrap_or(BASE_COMMAND_VERSION)
     }
 }
@@ -199,11 +201,20 @@ mod tests {
 
     fn node(id: u64, text: &str) -> (NodeId, NodeRecord) {
         let text = || text.to_owned();
-        let spec = NodeSpec { addr: text(), zone: text(), roles: Role::REGISTERED.into(), version: text() };
+        let spec = NodeSpec {
+            addr: text(),
+            zone: text(),
+            roles: Role::REGISTERED.into(),
+            version: text(),
+        };
         let record = NodeRecord {
             zone_override: Some(text()),
             weight_milli_override: u32::try_from(id).ok(),
-            desired_state: if id.is_multiple_of(3) { DesiredState::Draining } else { DesiredState::Out },
+            desired_state: if id.is_multiple_of(3) {
+                DesiredState::Draining
+            } else {
+                DesiredState::Out
+            },
             removed: id.is_multiple_of(2),
             lost: id.is_multiple_of(4),
             ..NodeRecord::new(NodeId(id), spec, id, Some(Uuid::from_u128(id.into())))

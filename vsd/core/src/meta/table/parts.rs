@@ -63,11 +63,16 @@ impl TableDef for MisplacedRows {
 /// Stands for no handoff node: no node has this id.
 const NO_HANDOFF: NodeId = NodeId(0);
 
-pub(crate) fn to_row(asset: AssetId, replica: &MisplacedReplica) -> <MisplacedRows as TableDef>::Id {
+pub(crate) fn to_row(
+    asset: AssetId,
+    replica: &MisplacedReplica,
+) -> <MisplacedRows as TableDef>::Id {
     (asset, replica.chunk, replica.location, replica.handoff.unwrap_or(NO_HANDOFF))
 }
 
-pub(crate) fn from_row((_, chunk, location, handoff): <MisplacedRows as TableDef>::Id) -> MisplacedReplica {
+pub(crate) fn from_row(
+    (_, chunk, location, handoff): <MisplacedRows as TableDef>::Id,
+) -> MisplacedReplica {
     MisplacedReplica { chunk, location, handoff: (handoff != NO_HANDOFF).then_some(handoff) }
 }
 

@@ -233,19 +233,32 @@ impl Reason {
         let undrain = |other| format!("vsctl node undrain {other}");
         let add = || "vsctl node add HOST:PORT".to_owned();
         Some(match self {
-            Self::LastStorageNode { other: Some(other), .. } => (format!("{other} is being drained"), undrain(other)),
-            Self::LastStorageNode { other: None, .. } => ("no other node stores chunks".to_owned(), add()),
-            Self::LastMetadataNode { other: Some(other), .. } => (format!("{other} is being removed"), undrain(other)),
-            Self::LastMetadataNode { other: None, .. } => ("no other node has the metadata role".to_owned(), add()),
-            Self::NotUpgraded { .. } => ("upgrade that node, or remove it".to_owned(), "vsctl status".to_owned()),
+            Self::LastStorageNode { other: Some(other), .. } => {
+                (format!("{other} is being drained"), undrain(other))
+            }
+            Self::LastStorageNode { other: None, .. } => {
+                ("no other node stores chunks".to_owned(), add())
+            }
+            Self::LastMetadataNode { other: Some(other), .. } => {
+                (format!("{other} is being removed"), undrain(other))
+            }
+            Self::LastMetadataNode { other: None, .. } => {
+                ("no other node has the metadata role".to_owned(), add())
+            }
+            Self::NotUpgraded { .. } => {
+                ("upgrade that node, or remove it".to_owned(), "vsctl status".to_owned())
+            }
             Self::VersionNotRaised { .. } => (
                 "until it is raised, nodes can go back to the release before".to_owned(),
                 "vsctl cluster upgrade finish".to_owned(),
             ),
-            Self::NotSecured => ("they come with TLS".to_owned(), "vsctl cluster secure".to_owned()),
-            Self::LastAdmin => {
-                ("nobody could manage accounts".to_owned(), "vsctl user add NAME --role admin".to_owned())
+            Self::NotSecured => {
+                ("they come with TLS".to_owned(), "vsctl cluster secure".to_owned())
             }
+            Self::LastAdmin => (
+                "nobody could manage accounts".to_owned(),
+                "vsctl user add NAME --role admin".to_owned(),
+            ),
             Self::TokenUsed => ("it is for one node".to_owned(), "vsctl node token".to_owned()),
             Self::OverQuota { used, quota } => (
                 format!(
@@ -378,7 +391,10 @@ mod tests {
         let (node, epoch) = (NodeId(2), Epoch(u64::MAX));
         for reason in [
             Reason::NotBootstrapped,
-            Reason::OldTerm { term: LeaderTerm::new(1, NodeId(0)), current: LeaderTerm::new(2, node) },
+            Reason::OldTerm {
+                term: LeaderTerm::new(1, NodeId(0)),
+                current: LeaderTerm::new(2, node),
+            },
             Reason::TooLong { what: Subject::Title, limit: 500 },
             Reason::OtherCluster { cluster: ClusterId::from_random([1; 16]) },
             Reason::SettingOutOfRange { name: SettingName::TrashKeep, min: 1, max: u64::MAX },
@@ -394,7 +410,8 @@ mod tests {
             assert_eq!(decode(&encode(&response)), Ok(response));
         }
         for &code in ErrorCode::ALL {
-            let response = Response::UploadFailed(Rejection::new(code, Reason::Text("no".to_owned())));
+            let response =
+                Response::UploadFailed(Rejection::new(code, Reason::Text("no".to_owned())));
             assert_eq!(decode(&encode(&response)), Ok(response));
         }
     }
@@ -402,22 +419,30 @@ mod tests {
     /// A refusal as builds up to `cf8cab9` stored it: `code`, `what`, `why` and `hint` in a map.
     #[test]
     fn text_of_earlier_builds_decodes_and_is_stored_the_same() {
-        let stored = b"\x01\x81\xa7Refused\x84\xa4code\xa8VS-E0601\xa4what\xa2no\xa3why\x91\xa8it is so\
+        let stored =
+            b"\x01\x81\xa7Refused\x84\xa4code\xa8VS-E0601\xa4what\xa2no\xa3why\x91\xa8it is so\
             \xa4hint\xaavsctl help";
         let response: Response = decode(stored).expect("an earlier build stored it");
         assert_eq!(encode(&response), stored);
         let Response::Rejected(rejection) = response else { panic!("{response:?}") };
-        let failure = Failure::new(ErrorCode::Conflict, "no").because("it is so").hint("vsctl help");
+        let failure =
+            Failure::new(ErrorCode::Conflict, "no").because("it is so").hint("vsctl help");
         assert_eq!(Failure::from(rejection), failure);
 
         let stored = b"\x01\x81\xacUploadFailed\x82\xa4code\xa8VS-E0102\xa4what\xa2no";
-        let failed = Response::UploadFailed(Rejection::new(ErrorCode::MediaRejected, Reason::Text("no".to_owned())));
+        let failed = Response::UploadFailed(Rejection::new(
+            ErrorCode::MediaRejected,
+            Reason::Text("no".to_owned()),
+        ));
         assert_eq!(decode(stored), Ok(failed));
     }
 
     #[test]
     fn codes_are_strings_and_unknown_ones_stay_as_they_are() {
-        assert_eq!(decode(&encode(&Reason::NoNode { node: NodeId(2) })), Ok(r#"{"no_node":{"node":2}}"#.to_owned()));
+        assert_eq!(
+            decode(&encode(&Reason::NoNode { node: NodeId(2) })),
+            Ok(r#"{"no_node":{"node":2}}"#.to_owned())
+        );
         for what in [r#""future""#, r#"{"future":{"node":2}}"#, r#""session_closed" and more"#] {
             assert_eq!(decode(&encode(&what)), Ok(Reason::Text(what.to_owned())));
         }
@@ -425,10 +450,15 @@ mod tests {
 
     #[test]
     fn rejections_are_worded_with_their_cause_and_what_helps() {
-        let rejected = |other| Failure::from(Rejection::from(Reason::LastStorageNode { node: NodeId(2), other }));
+        let rejected = |other| {
+            Failure::from(Rejection::from(Reason::LastStorageNode { node: NodeId(2), other }))
+        };
         let shown = Failure::new(ErrorCode::Conflict, "n2 is the last node that accepts chunks");
         let drained = shown.clone().because("n1 is being drained").hint("vsctl node undrain n1");
         assert_eq!(rejected(Some(NodeId(1))), drained);
-        assert_eq!(rejected(None), shown.because("no other node stores chunks").hint("vsctl node add HOST:PORT"));
+        assert_eq!(
+            rejected(None),
+            shown.because("no other node stores chunks").hint("vsctl node add HOST:PORT")
+        );
     }
 }

@@ -53,7 +53,15 @@ pub struct TokenRecord {
 impl TokenRecord {
     #[must_use]
     pub fn new(hash: Hash, grant: Grant, account: Option<AccountId>, label: &str) -> Self {
-        Self { hash, grant, account, label: label.to_owned(), created_ms: 0, expires_ms: None, revoked_ms: None }
+        Self {
+            hash,
+            grant,
+            account,
+            label: label.to_owned(),
+            created_ms: 0,
+            expires_ms: None,
+            revoked_ms: None,
+        }
     }
 
     /// When it was revoked or has expired.

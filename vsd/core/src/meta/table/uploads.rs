@@ -167,7 +167,8 @@ mod tests {
 
     fn upload(id: [u8; 16], text: &str, number: u64) -> UploadRecord {
         let hash = Hash::of(text.as_bytes());
-        let end = UploadEnd::Failed { code: text.to_owned(), reason: Reason::Text(text.to_owned()) };
+        let end =
+            UploadEnd::Failed { code: text.to_owned(), reason: Reason::Text(text.to_owned()) };
         let phase = [
             UploadPhase::Receiving,
             UploadPhase::Received { sha256: hash, bytes: number },

@@ -57,7 +57,11 @@ pub struct VideoRecord {
 impl VideoRecord {
     #[must_use]
     pub fn position(&self) -> ListPosition {
-        ListPosition { index: self.listed_index.unwrap_or(0), created_ms: self.created_ms, id: self.id }
+        ListPosition {
+            index: self.listed_index.unwrap_or(0),
+            created_ms: self.created_ms,
+            id: self.id,
+        }
     }
 
     /// The name of its file, with and without the extension.
@@ -92,7 +96,9 @@ impl FromStr for ListPosition {
     type Err = InvalidId;
 
     fn from_str(text: &str) -> Result<Self, InvalidId> {
-        let [index, created_ms, id] = text.split('.').collect::<Vec<_>>()[..] else { return Err(InvalidId) };
+        let [index, created_ms, id] = text.split('.').collect::<Vec<_>>()[..] else {
+            return Err(InvalidId);
+        };
         let number = |text: &str| text.parse().map_err(|_| InvalidId);
         Ok(Self { index: number(index)?, created_ms: number(created_ms)?, id: id.parse()? })
     }
@@ -210,7 +216,11 @@ pub(crate) fn named<I: TableDef<Id = (Hash, VideoId), Value = ()>>(
     records(tables, found.into_iter().map(|((_, video), ())| video))
 }
 
-pub(crate) fn of_asset(tables: &dyn KvStore, asset: AssetId, limit: usize) -> Result<Vec<VideoRecord>, TableError> {
+pub(crate) fn of_asset(
+    tables: &dyn KvStore,
+    asset: AssetId,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
     let found = page::<ByAsset>(tables, &key::<ByAsset>(&asset), None, limit)?;
     records(tables, found.into_iter().map(|((_, video), ())| video))
 }
@@ -224,7 +234,10 @@ pub(crate) fn newest_first(
     records(tables, found.into_iter().map(|((.., video), ())| video))
 }
 
-fn records(tables: &dyn KvStore, ids: impl Iterator<Item = VideoId>) -> Result<Vec<VideoRecord>, TableError> {
+fn records(
+    tables: &dyn KvStore,
+    ids: impl Iterator<Item = VideoId>,
+) -> Result<Vec<VideoRecord>, TableError> {
     ids.filter_map(|id| load::<Videos>(tables, &id).transpose()).collect()
 }
 

@@ -8,7 +8,10 @@ use super::{
 };
 use crate::meta::{
     apply::{blocked_by_old_node, held_upgrade_step, next_upgrade_step},
-    table::{AccountRole, AuditEntry, AuditFacts, Grant, Scope, SettingName, TlsStage, TokenRecord, VideoAccess},
+    table::{
+        AccountRole, AuditEntry, AuditFacts, Grant, Scope, SettingName, TlsStage, TokenRecord,
+        VideoAccess,
+    },
 };
 
 const AUTHORITY: Hash = Hash([9; 32]);
@@ -58,7 +61,11 @@ fn secured() -> TestMeta {
 pub(super) fn entries() -> Vec<CommandEntry> {
     let facts = AuditFacts { who: "ana".to_owned(), ..AuditFacts::default() };
     let access = set_up().into_iter().chain([
-        AccessCommand::StageReached { node: NodeId(1), authority: AUTHORITY, stage: TlsStage::Dialing },
+        AccessCommand::StageReached {
+            node: NodeId(1),
+            authority: AUTHORITY,
+            stage: TlsStage::Dialing,
+        },
         AccessCommand::AccountSet {
             account: account(2),
             changes: changes(AccountRole::Operator, 0),
@@ -72,7 +79,13 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         AccessCommand::TokenRevoke { hash: Hash([2; 32]) },
         AccessCommand::ViewersSet { video: video_id(1), viewers: Some([account(3)].into()) },
         AccessCommand::Audit {
-            entries: vec![AuditEntry { id: Uuid::nil(), wall_ms: 1, node: NodeId(1), facts, count: 1 }],
+            entries: vec![AuditEntry {
+                id: Uuid::nil(),
+                wall_ms: 1,
+                node: NodeId(1),
+                facts,
+                count: 1,
+            }],
         },
         AccessCommand::AccountRemove { account: account(2) },
     ]);
@@ -83,8 +96,10 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::BackupDone,
         Command::SettingSet { name: SettingName::AuditKeep, value: 1_000 },
     ];
-    let commands =
-        others.into_iter().chain(access.map(Command::from)).inspect(|command| assert_eq!(command.version(), 8));
+    let commands = others
+        .into_iter()
+        .chain(access.map(Command::from))
+        .inspect(|command| assert_eq!(command.version(), 8));
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
@@ -108,30 +123,51 @@ fn a_stage_of_tls_begins_only_when_every_node_has_reached_the_one_before() {
     let mut meta = secured();
     meta.run(Command::NodeJoin { key: Uuid::max(), spec: new_spec() });
     let mut reach = |node, stage| {
-        meta.run(AccessCommand::StageReached { node: NodeId(node), authority: AUTHORITY, stage }.into());
+        meta.run(
+            AccessCommand::StageReached { node: NodeId(node), authority: AUTHORITY, stage }.into(),
+        );
         meta.view().security().expect("readable").expect("secured").stage
     };
     use TlsStage::{Accepting, Dialing, Required};
-    let stages = [reach(1, Accepting), reach(2, Accepting), reach(2, Dialing), reach(2, Accepting), reach(1, Dialing)];
+    let stages = [
+        reach(1, Accepting),
+        reach(2, Accepting),
+        reach(2, Dialing),
+        reach(2, Accepting),
+        reach(1, Dialing),
+    ];
     assert_eq!(stages, [Accepting, Dialing, Dialing, Dialing, Required]);
 }
 
 #[test]
 fn an_admin_stays_and_ended_tokens_do_not_come_back() {
     let mut meta = secured();
-    let demote =
-        AccessCommand::AccountSet { account: account(1), changes: changes(AccountRole::Operator, 0), by_token: None };
+    let demote = AccessCommand::AccountSet {
+        account: account(1),
+        changes: changes(AccountRole::Operator, 0),
+        by_token: None,
+    };
     for command in [demote, AccessCommand::AccountRemove { account: account(1) }] {
         assert_eq!(code(&meta.run(command.into())), Some(ErrorCode::Conflict));
     }
-    let tokens = [token(2, Grant::Session), token(3, Grant::Session), token(4, Grant::Api { scopes: [].into() })];
+    let tokens = [
+        token(2, Grant::Session),
+        token(3, Grant::Session),
+        token(4, Grant::Api { scopes: [].into() }),
+    ];
     let password = AccountChanges { password_hash: Some("new".to_owned()), ..Default::default() };
-    let set = AccessCommand::AccountSet { account: account(2), changes: password, by_token: Some(Hash([3; 32])) };
+    let set = AccessCommand::AccountSet {
+        account: account(2),
+        changes: password,
+        by_token: Some(Hash([3; 32])),
+    };
     for command in tokens.clone().into_iter().chain([set]).chain(tokens) {
         meta.run(command.into());
     }
     let revoked = |meta: &TestMeta| {
-        [2, 3, 4].map(|n| meta.view().token(Hash([n; 32])).expect("readable").expect("known").revoked_ms.is_some())
+        [2, 3, 4].map(|n| {
+            meta.view().token(Hash([n; 32])).expect("readable").expect("known").revoked_ms.is_some()
+        })
     };
     assert_eq!(revoked(&meta), [true, false, false]);
     meta.run(AccessCommand::AccountRemove { account: account(2) }.into());
@@ -142,20 +178,29 @@ fn an_admin_stays_and_ended_tokens_do_not_come_back() {
 fn a_quota_counts_uploads_and_videos_and_a_hash_gives_nobody_the_video_of_another() {
     let mut meta = secured();
     let used = |meta: &TestMeta| {
-        [2, 3].map(|n| meta.view().account(account(n)).expect("readable").expect("known").used_bytes() / ORIGINAL_BYTES)
+        [2, 3].map(|n| {
+            meta.view().account(account(n)).expect("readable").expect("known").used_bytes()
+                / ORIGINAL_BYTES
+        })
     };
     let asset = meta.open(begin_as(2, 1));
     meta.store_original(1, asset, Ballot(1), 1);
     meta.commit(1, asset, Ballot(1), 1);
     meta.open(begin_as(2, 2));
-    assert_eq!(code(&meta.run(Command::UploadBegin(Box::new(begin_as(2, 3))))), Some(ErrorCode::NoSpace));
+    assert_eq!(
+        code(&meta.run(Command::UploadBegin(Box::new(begin_as(2, 3))))),
+        Some(ErrorCode::NoSpace)
+    );
     meta.run(Command::UploadAbort { upload: upload_id(2) });
     assert_eq!(used(&meta), [1, 0]);
 
     let own = meta.open(UploadBegin { offered_sha256: Some(content_hash(1)), ..begin_as(3, 4) });
     assert_eq!(meta.view().video(video_id(4)), Ok(None), "it has to send the bytes");
     meta.store_original(4, own, Ballot(1), 1);
-    assert_eq!(meta.view().video(video_id(4)).expect("readable").map(|video| video.asset), Some(asset));
+    assert_eq!(
+        meta.view().video(video_id(4)).expect("readable").map(|video| video.asset),
+        Some(asset)
+    );
     meta.run(Command::VideoPurge { video: video_id(1) });
     assert_eq!(used(&meta), [0, 1]);
 }

@@ -7,8 +7,8 @@
 //! `golden/commands-v5.bin` what came with the desired state of nodes, jobs and moves.
 
 use crate::meta::table::{
-    AssetIdState, ClientId, DirSpec, JobKind, JobNote, JobRecord, JobState, LeaderTerm, OnDuplicate, Redundancy,
-    Response, SettingName, SourceInfo, SourceStream, TrackOptions,
+    AssetIdState, ClientId, DirSpec, JobKind, JobNote, JobRecord, JobState, LeaderTerm,
+    OnDuplicate, Redundancy, Response, SettingName, SourceInfo, SourceStream, TrackOptions,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,7 +31,11 @@ fn entries() -> Vec<CommandEntry> {
     let source = SourceInfo {
         container: "mov".to_owned(),
         duration_us: 1,
-        streams: vec![SourceStream { kind: "video".to_owned(), note: Some("kept".to_owned()), ..Default::default() }],
+        streams: vec![SourceStream {
+            kind: "video".to_owned(),
+            note: Some("kept".to_owned()),
+            ..Default::default()
+        }],
         missing_us: None,
     };
     let client = ClientId(Uuid::from_u128(9));
@@ -65,7 +69,12 @@ fn entries() -> Vec<CommandEntry> {
         put(AssetId(1), Ballot(2), &part("v0", 0, 1)),
         commit(1, vec![track("v0", Ballot(2), 1, 1)], Ballot(2)),
         Command::UploadBegin(Box::new(begin(2))),
-        Command::UploadFail { upload: upload_id(2), ballot, code: "VS-E0102".to_owned(), reason: "no".to_owned() },
+        Command::UploadFail {
+            upload: upload_id(2),
+            ballot,
+            code: "VS-E0102".to_owned(),
+            reason: "no".to_owned(),
+        },
         Command::UploadBegin(Box::new(UploadBegin { redundancy: Redundancy::Erasure, ..begin(3) })),
         Command::UploadAbort { upload: upload_id(3) },
         Command::VideoEdit {
@@ -95,7 +104,11 @@ fn entries() -> Vec<CommandEntry> {
 fn later_entries() -> Vec<CommandEntry> {
     let Command::Bootstrap { node: spec, dirs, .. } = bootstrap() else { unreachable!() };
     let dirs = dirs.into_iter().map(|dir| DirSpec { fault_cleared: true, ..dir }).collect();
-    vec![CommandEntry { wall_ms: 1, client: None, command: Command::NodeUpdate { node: NodeId(1), spec, dirs } }]
+    vec![CommandEntry {
+        wall_ms: 1,
+        client: None,
+        command: Command::NodeUpdate { node: NodeId(1), spec, dirs },
+    }]
 }
 
 /// Entries of the commands that came with clusters of several nodes.
@@ -106,19 +119,32 @@ fn cluster_entries() -> Vec<CommandEntry> {
         Command::NodeSet { node, zone: Some("attic".to_owned()), weight_milli: Some(2_500) },
         Command::NodeSet { node, zone: None, weight_milli: None },
         Command::LayoutSet { layout: layout(Epoch(2), &[NodeId(1), node], 4) },
-        Command::NodeRemove { node, layout: Some(layout(Epoch(3), &[NodeId(1)], 4)), lost: false, job: None },
+        Command::NodeRemove {
+            node,
+            layout: Some(layout(Epoch(3), &[NodeId(1)], 4)),
+            lost: false,
+            job: None,
+        },
         removal(2),
         Command::Mark,
-        Command::NodeReadmit { node, addr: "10.0.0.2:7400".to_owned(), key: Some(Uuid::from_u128(2)) },
+        Command::NodeReadmit {
+            node,
+            addr: "10.0.0.2:7400".to_owned(),
+            key: Some(Uuid::from_u128(2)),
+        },
     ];
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
 /// Entries of the commands for repair, schemes and jobs.
 fn repair_entries() -> Vec<CommandEntry> {
-    let (asset, version, epoch, term) = (AssetId(1), Version(2), Epoch(3), LeaderTerm::new(4, NodeId(0)));
-    let coded_part =
-        coded(part_of("v0", 0, vec![ChunkRef { hash: content_hash(1), bytes: 10 }]), Scheme::ERASURE_CODED, 7);
+    let (asset, version, epoch, term) =
+        (AssetId(1), Version(2), Epoch(3), LeaderTerm::new(4, NodeId(0)));
+    let coded_part = coded(
+        part_of("v0", 0, vec![ChunkRef { hash: content_hash(1), bytes: 10 }]),
+        Scheme::ERASURE_CODED,
+        7,
+    );
     let job = JobRecord {
         id: JobId(9),
         began_ms: 1,
@@ -130,7 +156,12 @@ fn repair_entries() -> Vec<CommandEntry> {
         bytes_done: 7,
         ..JobRecord::new(JobKind::Migrate, JobState::Failed, "n2 is gone")
     };
-    let running = JobRecord { kind: JobKind::Repair, state: JobState::Running, ended_ms: None, ..job.clone() };
+    let running = JobRecord {
+        kind: JobKind::Repair,
+        state: JobState::Running,
+        ended_ms: None,
+        ..job.clone()
+    };
     let paused = JobRecord { kind: JobKind::Move, state: JobState::Paused, ..running.clone() };
     let done = JobRecord { state: JobState::Done, ..job.clone() };
     let mut commands = vec![
@@ -138,7 +169,12 @@ fn repair_entries() -> Vec<CommandEntry> {
         Command::AssetDamaged { asset, version, damaged: true, term },
         Command::VersionBegin { asset, scheme: Scheme::ERASURE_CODED, epoch, term },
         Command::PartPut { asset, version, ballot: Ballot(1), part: coded_part.encode().0 },
-        Command::VersionCommit { asset, version, tracks: vec![track_of("v0", Ballot(1), &[coded_part], 1)], term },
+        Command::VersionCommit {
+            asset,
+            version,
+            tracks: vec![track_of("v0", Ballot(1), &[coded_part], 1)],
+            term,
+        },
         Command::VersionAbort { asset, version, term },
         Command::RedundancySet { video: video_id(1), redundancy: Redundancy::Erasure },
         Command::ViewsAdd { counts: BTreeMap::from([(video_id(1), 2), (video_id(2), 3)]) },
@@ -169,16 +205,22 @@ fn node_goal_entries() -> Vec<CommandEntry> {
         log: vec![(1, JobNote::Paused), (2, JobNote::Resumed)],
         ..JobRecord::new(JobKind::Drain, JobState::Waiting, "n2 is emptied")
     };
-    let ended = JobRecord { ended_ms: Some(3), ..JobRecord::new(JobKind::Remove, JobState::Cancelled, "") };
+    let ended =
+        JobRecord { ended_ms: Some(3), ..JobRecord::new(JobKind::Remove, JobState::Cancelled, "") };
     let mut commands = vec![
         Command::NodeRemove { node, layout: None, lost: true, job: Some(job) },
         Command::MovesStop { epoch: Epoch(4) },
         Command::MovesStart,
     ];
     let states = [DesiredState::In, DesiredState::Draining, DesiredState::Out];
-    commands.extend(states.map(|desired_state| Command::NodeSetDesiredState { node, desired_state }));
-    commands.extend([JobAction::Cancel, JobAction::Retry].map(|action| Command::JobControl { job, action }));
-    commands.extend([open, ended].map(|job| Command::JobPut { job, term: LeaderTerm::new(5, NodeId(0)) }));
+    commands
+        .extend(states.map(|desired_state| Command::NodeSetDesiredState { node, desired_state }));
+    commands.extend(
+        [JobAction::Cancel, JobAction::Retry].map(|action| Command::JobControl { job, action }),
+    );
+    commands.extend(
+        [open, ended].map(|job| Command::JobPut { job, term: LeaderTerm::new(5, NodeId(0)) }),
+    );
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
@@ -186,7 +228,9 @@ fn node_goal_entries() -> Vec<CommandEntry> {
 fn rejoin_entries() -> Vec<CommandEntry> {
     let spec = NodeSpec { version: "0.1.0+commands.4".to_owned(), ..spec() };
     let rejoin = Command::NodeRejoin { key: Uuid::from_u128(8), spec, previous: NodeId(1) };
-    [Command::Upgrade { version: 4 }, rejoin].map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
+    [Command::Upgrade { version: 4 }, rejoin]
+        .map(|command| CommandEntry { wall_ms: 1, client: None, command })
+        .into()
 }
 
 /// What command version 5 added.
@@ -217,7 +261,11 @@ fn track_entries() -> Vec<CommandEntry> {
     let (asset, version, node) = (AssetId(1), Version(2), NodeId(3));
     let commands = [
         Command::Upgrade { version: 7 },
-        Command::EncodeRequest { asset, renditions: vec!["a0-aac".to_owned(), "360p".to_owned()], is_automatic: true },
+        Command::EncodeRequest {
+            asset,
+            renditions: vec!["a0-aac".to_owned(), "360p".to_owned()],
+            is_automatic: true,
+        },
         Command::TrackBegin { asset, node, job: Some(JobId(4)) },
         Command::TrackBegin { asset, node, job: None },
         Command::TrackRenew { asset, version, bytes_done: 5, bytes_total: 6 },
@@ -255,17 +303,26 @@ fn commands_of_all_releases_still_decode() {
     assert_eq!(unframed(include_bytes!("../golden/commands-v5.bin")), node_goal_entries());
     let version_4 = include_bytes!("../golden/commands-v6.bin");
     assert_eq!(unframed(version_4), rejoin_entries());
-    assert!(version_4.ends_with(&codec::encode(&rejoin_entries()[1])), "it is what this build writes");
+    assert!(
+        version_4.ends_with(&codec::encode(&rejoin_entries()[1])),
+        "it is what this build writes"
+    );
 
     assert_eq!(unframed(include_bytes!("../golden/commands-v7.bin")), media_entries());
-    let (version_6, command) =
-        (include_bytes!("../golden/commands-v8.bin"), Command::Batch { entries: media_entries()[1..].into() });
+    let (version_6, command) = (
+        include_bytes!("../golden/commands-v8.bin"),
+        Command::Batch { entries: media_entries()[1..].into() },
+    );
     let batch = CommandEntry { wall_ms: 1, client: None, command };
     assert!(version_6.ends_with(&codec::encode(&batch)), "it is what this build writes");
     assert_eq!(unframed(version_6), [batch]);
 
     let version_7 = include_bytes!("../golden/commands-v9.bin");
-    assert_eq!(track_entries().iter().flat_map(framed).collect::<Vec<_>>(), version_7, "it is what this build writes");
+    assert_eq!(
+        track_entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        version_7,
+        "it is what this build writes"
+    );
     assert_eq!(unframed(version_7), track_entries());
 
     let version_8 = include_bytes!("../golden/commands-v10.bin");
@@ -357,32 +414,47 @@ fn no_sentence_is_stored_that_no_command_has() {
         .map(|desired_state| Command::NodeSetDesiredState { node: NodeId(3), desired_state });
     let lost = Command::NodeRemove { node: NodeId(3), layout: None, lost: true, job: None };
     let actions = [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
-    let job_actions = (1..9).flat_map(|job| actions.map(|action| Command::JobControl { job: JobId(job), action }));
-    let commands = [entries(), later_entries(), cluster_entries(), repair_entries(), node_goal_entries()]
-        .concat()
-        .into_iter()
-        .map(|entry| entry.command)
-        .chain([join(3)])
-        .chain(node_jobs)
-        .chain(job_actions)
-        .chain([lost]);
+    let job_actions = (1..9)
+        .flat_map(|job| actions.map(|action| Command::JobControl { job: JobId(job), action }));
+    let commands =
+        [entries(), later_entries(), cluster_entries(), repair_entries(), node_goal_entries()]
+            .concat()
+            .into_iter()
+            .map(|entry| entry.command)
+            .chain([join(3)])
+            .chain(node_jobs)
+            .chain(job_actions)
+            .chain([lost]);
 
     let (mut meta, mut known, mut rejections) = (TestMeta::new(), BTreeSet::new(), 0);
     known.extend(decode_texts(&codec::encode(&bootstrap())));
     meta.run(Command::ClientOpen { client });
     for (seq, command) in (1..).zip(commands) {
         known.extend(decode_texts(&codec::encode(&command)));
-        let response = meta.apply_entry(CommandEntry { wall_ms: seq, client: Some((client, seq)), command });
+        let response =
+            meta.apply_entry(CommandEntry { wall_ms: seq, client: Some((client, seq)), command });
         rejections += usize::from(matches!(response, Response::Rejected(_)));
         // parts of manifests are not in this form: their bytes are those of commands
         for (_, value) in meta.tables.iter().filter(|(key, _)| key[0] != Parts::TAG) {
-            let own: Vec<_> =
-                decode_texts(value).difference(&known).filter(|text| text.contains(' ')).cloned().collect();
+            let own: Vec<_> = decode_texts(value)
+                .difference(&known)
+                .filter(|text| text.contains(' '))
+                .cloned()
+                .collect();
             assert!(own.is_empty(), "{own:?} after {response:?}");
         }
     }
-    let logs = meta.view().jobs(None, 99).expect("readable").into_iter().map(|job| job.log.len()).sum::<usize>();
-    assert!(rejections > 20 && logs > 5, "{rejections} rejections and {logs} lines in logs of jobs were looked at");
+    let logs = meta
+        .view()
+        .jobs(None, 99)
+        .expect("readable")
+        .into_iter()
+        .map(|job| job.log.len())
+        .sum::<usize>();
+    assert!(
+        rejections > 20 && logs > 5,
+        "{rejections} rejections and {logs} lines in logs of jobs were looked at"
+    );
 }
 
 fn decode_texts(value: &[u8]) -> BTreeSet<String> {

@@ -1,6 +1,8 @@
 //! Invariants of every state, as checks of the tables.
 
-use crate::meta::table::{AssetIdState, AssetRecord, AssetState, JobKind, JobState, UploadPhase, VideoRecord};
+use crate::meta::table::{
+    AssetIdState, AssetRecord, AssetState, JobKind, JobState, UploadPhase, VideoRecord,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
@@ -41,22 +43,32 @@ pub(crate) fn check(tables: &MemKvStore) {
     an_encode_job_runs_exactly_while_it_has_a_lease(tables, &assets);
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
-        Ok(all::<Clients>(tables).iter().filter(|(_, session)| !session.is_closed()).count() as u64 + 1),
+        Ok(all::<Clients>(tables).iter().filter(|(_, session)| !session.is_closed()).count()
+            as u64
+            + 1),
         "client sessions are counted"
     );
     assert_eq!(
         counters::peek_next(tables, Counter::ClosedClients),
-        Ok(all::<Clients>(tables).iter().filter(|(_, session)| session.is_closed()).count() as u64 + 1),
+        Ok(all::<Clients>(tables).iter().filter(|(_, session)| session.is_closed()).count() as u64
+            + 1),
         "closed ones too"
     );
 }
 
 fn every_record_and_part_can_be_read(tables: &MemKvStore) {
     let records = check_metadata(tables, &mut |issue| panic!("{issue}"), &mut |_, _| {});
-    assert_eq!(records, Ok(tables.iter().count() as u64), "the check of the state reads every record");
+    assert_eq!(
+        records,
+        Ok(tables.iter().count() as u64),
+        "the check of the state reads every record"
+    );
 }
 
-fn a_listed_video_shows_a_live_asset(assets: &BTreeMap<AssetId, AssetRecord>, videos: &[(VideoId, VideoRecord)]) {
+fn a_listed_video_shows_a_live_asset(
+    assets: &BTreeMap<AssetId, AssetRecord>,
+    videos: &[(VideoId, VideoRecord)],
+) {
     for (id, video) in videos {
         let state = assets.get(&video.asset).map(|asset| asset.state);
         assert_eq!(state, Some(AssetState::Live), "video {id} shows {}", video.asset);
@@ -69,14 +81,26 @@ fn a_live_asset_is_shown_and_has_every_part(
     videos: &[(VideoId, VideoRecord)],
 ) {
     for asset in assets.values().filter(|asset| asset.state == AssetState::Live) {
-        assert!(videos.iter().any(|(_, video)| video.asset == asset.id), "{} is live without a video", asset.id);
+        assert!(
+            videos.iter().any(|(_, video)| video.asset == asset.id),
+            "{} is live without a video",
+            asset.id
+        );
         for track in &asset.tracks {
             for (no, named) in (0..).zip(&track.parts) {
-                let part = View::new(tables).part(asset.id, asset.version, track.ballot, &track.name, no);
+                let part =
+                    View::new(tables).part(asset.id, asset.version, track.ballot, &track.name, no);
                 let part = part.expect("readable").expect("stored");
-                assert_eq!(Hash::of(&part), named.hash, "part {no} of {} of {}", track.name, asset.id);
+                assert_eq!(
+                    Hash::of(&part),
+                    named.hash,
+                    "part {no} of {} of {}",
+                    track.name,
+                    asset.id
+                );
                 let part = Part::decode(&part).expect("a part");
-                let data: usize = part.groups(asset.id, asset.scheme).map(|group| group.data_count).sum();
+                let data: usize =
+                    part.groups(asset.id, asset.scheme).map(|group| group.data_count).sum();
                 let chunks: usize = part.segments.iter().map(|segment| segment.chunks.len()).sum();
                 assert_eq!(data, chunks, "every chunk has places");
             }
@@ -84,7 +108,10 @@ fn a_live_asset_is_shown_and_has_every_part(
     }
 }
 
-fn the_content_index_names_live_assets(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn the_content_index_names_live_assets(
+    tables: &MemKvStore,
+    assets: &BTreeMap<AssetId, AssetRecord>,
+) {
     let named: BTreeMap<_, _> = all::<Dedup>(tables).into_iter().collect();
     let live: BTreeMap<_, _> = assets
         .values()
@@ -101,7 +128,8 @@ fn uses_of_epochs_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId, As
             *uses.entry(epoch).or_default() += 1;
         }
     }
-    let counted = all::<EpochRefCounts>(tables).into_iter().filter(|(_, count)| *count > 0).collect();
+    let counted =
+        all::<EpochRefCounts>(tables).into_iter().filter(|(_, count)| *count > 0).collect();
     assert_eq!(uses, counted, "uses of epochs are counted");
 }
 
@@ -110,7 +138,10 @@ fn epochs_of(asset: &AssetRecord) -> impl Iterator<Item = Epoch> + use<> {
     [asset.placement_epoch].into_iter().chain(asset.pending.map(|pending| pending.epoch))
 }
 
-fn every_epoch_that_an_asset_needs_is_kept(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn every_epoch_that_an_asset_needs_is_kept(
+    tables: &MemKvStore,
+    assets: &BTreeMap<AssetId, AssetRecord>,
+) {
     let layouts: BTreeMap<_, _> = all::<Layouts>(tables).into_iter().collect();
     let nodes: BTreeMap<_, _> = all::<Nodes>(tables).into_iter().collect();
     let current = View::new(tables).current_epoch().expect("readable").expect("bootstrapped");
@@ -119,7 +150,8 @@ fn every_epoch_that_an_asset_needs_is_kept(tables: &MemKvStore, assets: &BTreeMa
     let oldest = used.first().copied().unwrap_or(current);
     let mut expected = oldest;
     for (&epoch, layout) in layouts.range(oldest..) {
-        let begins_incarnation = epoch != oldest && epoch.0.is_multiple_of(1 << vs_core::id::INCARNATION_BIT);
+        let begins_incarnation =
+            epoch != oldest && epoch.0.is_multiple_of(1 << vs_core::id::INCARNATION_BIT);
         assert!(epoch == expected || begins_incarnation, "{expected} is needed and was removed");
         expected = epoch.next();
         assert_eq!((layout.epoch, layout.check(), layout.slots().len()), (epoch, Ok(()), SLOTS));
@@ -140,7 +172,8 @@ pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
     let jobs = all::<Jobs>(tables);
     for (id, node) in all::<Nodes>(tables) {
         let open = |kind| {
-            let of_kind = jobs.iter().filter(move |(_, job)| (job.kind, job.node) == (kind, Some(id)));
+            let of_kind =
+                jobs.iter().filter(move |(_, job)| (job.kind, job.node) == (kind, Some(id)));
             of_kind.map(|(_, job)| job).filter(|job| !job.state.is_over()).collect::<Vec<_>>()
         };
         let (drains, removals) = (open(JobKind::Drain), open(JobKind::Remove));
@@ -159,7 +192,10 @@ pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
     }
 }
 
-fn an_encode_job_runs_exactly_while_it_has_a_lease(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+fn an_encode_job_runs_exactly_while_it_has_a_lease(
+    tables: &MemKvStore,
+    assets: &BTreeMap<AssetId, AssetRecord>,
+) {
     let mut leases = BTreeMap::new();
     for asset in assets.values() {
         let Some((pending, lease)) = asset.pending.zip(asset.track_lease()) else { continue };
@@ -170,12 +206,19 @@ fn an_encode_job_runs_exactly_while_it_has_a_lease(tables: &MemKvStore, assets: 
         );
         leases.extend(lease.job.map(|job| (job, (Some(asset.id), Some(lease.node)))));
     }
-    for (id, job) in all::<Jobs>(tables).iter().filter(|(_, job)| job.kind == JobKind::Encode && !job.state.is_over()) {
+    for (id, job) in all::<Jobs>(tables)
+        .iter()
+        .filter(|(_, job)| job.kind == JobKind::Encode && !job.state.is_over())
+    {
         assert!(
             job.asset.and_then(|id| assets.get(&id)).is_some_and(AssetRecord::is_finished),
             "job {id} has no asset"
         );
-        assert_eq!(leases.remove(id), (job.state == JobState::Running).then_some((job.asset, job.node)), "job {id}");
+        assert_eq!(
+            leases.remove(id),
+            (job.state == JobState::Running).then_some((job.asset, job.node)),
+            "job {id}"
+        );
     }
     assert_eq!(leases, BTreeMap::new(), "leases of jobs that have ended");
 }
@@ -208,7 +251,11 @@ fn misplaced_replicas_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId
         let rows = counted.remove(&asset.id).unwrap_or_default();
         let left = all::<Cleanup>(tables).iter().any(|(id, _)| *id == asset.id);
         let record = (asset.handoffs, asset.missing_replicas);
-        assert!(rows == record || (left && record == (0, 0)), "{}: {rows:?} and {record:?}", asset.id);
+        assert!(
+            rows == record || (left && record == (0, 0)),
+            "{}: {rows:?} and {record:?}",
+            asset.id
+        );
         assert_eq!(asset.missing_bytes, 10 * asset.missing_replicas);
     }
     assert_eq!(counted, BTreeMap::new(), "rows of removed assets");
@@ -222,14 +269,19 @@ fn leftovers_have_a_cleanup(tables: &MemKvStore, assets: &BTreeMap<AssetId, Asse
     for ((asset, version, ballot, name, no), _) in all::<Parts>(tables) {
         let record = &assets[&asset];
         let is_needed = !record.is_finished() || needs(record, version, ballot, &name, no);
-        assert!(is_needed || cleanups.contains(&asset), "part {no} of {name} of {version} of {asset} is left over");
+        assert!(
+            is_needed || cleanups.contains(&asset),
+            "part {no} of {name} of {version} of {asset} is left over"
+        );
     }
 }
 
 /// Whether a track names the part, or one of the pending version may.
 fn needs(asset: &AssetRecord, version: Version, ballot: Ballot, name: &str, no: u32) -> bool {
     let named = |track: &Track| {
-        track.name == name && track.ballot == ballot && usize::try_from(no).is_ok_and(|no| no < track.parts.len())
+        track.name == name
+            && track.ballot == ballot
+            && usize::try_from(no).is_ok_and(|no| no < track.parts.len())
     };
     (version == asset.version && asset.tracks.iter().any(named))
         || asset.pending.is_some_and(|pending| pending.version == version)
@@ -244,16 +296,24 @@ pub(crate) fn fates(tables: &MemKvStore, upto: u64) -> Vec<u8> {
         AssetIdState::Dead => 3,
         AssetIdState::Unknown => panic!("no log was lost"),
     };
-    (1..=upto).map(|id| rank(View::new(tables).asset_id_state(AssetId(id)).expect("readable"))).collect()
+    (1..=upto)
+        .map(|id| rank(View::new(tables).asset_id_state(AssetId(id)).expect("readable")))
+        .collect()
 }
 
 /// Checks the state after everything has expired: only live assets, their parts and unfinished uploads are left.
 pub(crate) fn nothing_is_left(tables: &MemKvStore) {
     let assets: BTreeMap<_, _> = all::<Assets>(tables).into_iter().collect();
-    assert!(assets.values().all(|asset| asset.state == AssetState::Live), "only live assets are left");
+    assert!(
+        assets.values().all(|asset| asset.state == AssetState::Live),
+        "only live assets are left"
+    );
     assert!(all::<Cleanup>(tables).is_empty(), "nothing is left to clean");
     assert!(all::<Clients>(tables).is_empty(), "sessions have expired");
     for (id, upload) in all::<Uploads>(tables) {
-        assert!(matches!(upload.phase, UploadPhase::Stored { .. }), "upload {id} has ended and should be removed");
+        assert!(
+            matches!(upload.phase, UploadPhase::Stored { .. }),
+            "upload {id} has ended and should be removed"
+        );
     }
 }

@@ -1,6 +1,8 @@
 //! Jobs, by example.
 
-use crate::meta::table::{JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobRecord, JobState, LeaderTerm, Response};
+use crate::meta::table::{
+    JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobRecord, JobState, LeaderTerm, Response,
+};
 use vs_core::id::JobId;
 
 use super::{leader::job, *};
@@ -29,9 +31,16 @@ fn only_operators_pause_jobs_and_a_job_ends_once() {
     );
     let record = meta.view().job(JobId(1)).expect("readable").expect("known");
     assert_eq!((record.chunks_done, record.state, record.ended_ms), (1, JobState::Paused, None));
-    assert!(record.began_ms > 0 && record.began_ms < record.updated_ms, "set when the commands are applied");
+    assert!(
+        record.began_ms > 0 && record.began_ms < record.updated_ms,
+        "set when the commands are applied"
+    );
     assert_eq!(control(&mut meta, 1, JobAction::Resume), now(1, JobState::Running));
-    assert_eq!(put(&mut meta, job(1, JobState::Paused)), now(1, JobState::Running), "only operators pause jobs");
+    assert_eq!(
+        put(&mut meta, job(1, JobState::Paused)),
+        now(1, JobState::Running),
+        "only operators pause jobs"
+    );
     assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done));
     assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done), "a retry");
     assert!(meta.view().job(JobId(1)).expect("readable").expect("known").ended_ms.is_some());
@@ -52,7 +61,8 @@ fn open_jobs_and_the_newest_ended_ones_are_kept() {
     for _ in 0..JOBS_ENDED_MAX + 5 {
         put(&mut meta, job(0, JobState::Failed));
     }
-    let ids: Vec<_> = meta.view().jobs(None, 1_000).expect("readable").iter().map(|job| job.id.0).collect();
+    let ids: Vec<_> =
+        meta.view().jobs(None, 1_000).expect("readable").iter().map(|job| job.id.0).collect();
     assert_eq!((ids.len(), ids[0], ids[1]), (JOBS_ENDED_MAX + 1, 1, 7));
     assert_eq!(meta.view().jobs(Some(JobId(1)), 1).map(|jobs| jobs[0].id), Ok(JobId(7)));
     for _ in 1..JOBS_OPEN_MAX {

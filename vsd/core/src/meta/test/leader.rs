@@ -1,6 +1,8 @@
 //! Random commands of the leader and of operators: placement, versions, redundancy and jobs.
 
-use crate::meta::table::{AssetRecord, AssetState, JobKind, JobRecord, JobState, LeaderTerm, Redundancy};
+use crate::meta::table::{
+    AssetRecord, AssetState, JobKind, JobRecord, JobState, LeaderTerm, Redundancy,
+};
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
@@ -66,10 +68,14 @@ pub(crate) fn leader_act() -> impl Strategy<Value = LeaderAct> {
     let (nth, id) = (|| 0usize..4, || 0u64..5);
     let late = || prop_oneof![9 => Just(0u64), 1 => Just(1)];
     let back = || prop_oneof![4 => Just(0u64), 2 => Just(1), 1 => Just(2)];
-    let scheme =
-        prop_oneof![2 => Just(Scheme::ERASURE_CODED), 1 => Just(Scheme::Replicate(3)), 1 => Just(Scheme::Replicate(1))];
-    let redundancy = prop_oneof![Just(Redundancy::Auto), Just(Redundancy::Erasure), Just(Redundancy::Replicate(9))];
-    let states = [JobState::Waiting, JobState::Running, JobState::Paused, JobState::Done, JobState::Failed];
+    let scheme = prop_oneof![2 => Just(Scheme::ERASURE_CODED), 1 => Just(Scheme::Replicate(3)), 1 => Just(Scheme::Replicate(1))];
+    let redundancy = prop_oneof![
+        Just(Redundancy::Auto),
+        Just(Redundancy::Erasure),
+        Just(Redundancy::Replicate(9))
+    ];
+    let states =
+        [JobState::Waiting, JobState::Running, JobState::Paused, JobState::Done, JobState::Failed];
     let state = prop::sample::select(states.to_vec());
     let kinds = [JobKind::Repair, JobKind::Move, JobKind::Migrate, JobKind::Drain];
     let actions = [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
@@ -115,7 +121,12 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
             term: clock.term,
         }),
         LeaderAct::Version { nth, scheme, back, late } => {
-            let begin = |asset| Command::VersionBegin { asset, scheme, epoch: epoch(back), term: term(late) };
+            let begin = |asset| Command::VersionBegin {
+                asset,
+                scheme,
+                epoch: epoch(back),
+                term: term(late),
+            };
             finished(nth).map(|asset| begin(asset.id))
         }
         LeaderAct::Abort { nth, other, late } => pending(nth).map(|asset| {
@@ -126,14 +137,20 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
         LeaderAct::Rewrite { nth, forged, late } => {
             return pending(nth).map_or(vec![], |asset| rewrite(view, asset, forged, term(late)));
         }
-        LeaderAct::Redundancy { n, redundancy } => Some(Command::RedundancySet { video: video_id(n), redundancy }),
+        LeaderAct::Redundancy { n, redundancy } => {
+            Some(Command::RedundancySet { video: video_id(n), redundancy })
+        }
         LeaderAct::Views { n, count } => {
             Some(Command::ViewsAdd { counts: [(video_id(n), count), (video_id(n + 1), 1)].into() })
         }
         LeaderAct::Job { id, kind, state, late } => {
-            let job = JobRecord { kind, asset: known.first().map(|asset| asset.id), ..job(id, state) };
+            let job =
+                JobRecord { kind, asset: known.first().map(|asset| asset.id), ..job(id, state) };
             // the leader never reports on the jobs of workers
-            let is_own = view.job(job.id).expect("readable").is_none_or(|known| known.kind != JobKind::Encode);
+            let is_own = view
+                .job(job.id)
+                .expect("readable")
+                .is_none_or(|known| known.kind != JobKind::Encode);
             is_own.then(|| Command::JobPut { job, term: term(late) })
         }
         LeaderAct::Moves { back } => {
@@ -149,7 +166,11 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
 }
 
 /// One of those that fit, or any if none does.
-pub(crate) fn pick(known: &[AssetRecord], nth: usize, fits: impl Fn(&AssetRecord) -> bool) -> Option<&AssetRecord> {
+pub(crate) fn pick(
+    known: &[AssetRecord],
+    nth: usize,
+    fits: impl Fn(&AssetRecord) -> bool,
+) -> Option<&AssetRecord> {
     let fitting: Vec<_> = known.iter().filter(|asset| fits(asset)).collect();
     let nth_of = |count: usize| nth % count.max(1);
     fitting.get(nth_of(fitting.len())).copied().or_else(|| known.get(nth_of(known.len())))
@@ -173,7 +194,8 @@ fn rewrite(view: View<'_>, asset: &AssetRecord, forged: bool, term: LeaderTerm) 
         let other = ChunkRef { hash: content_hash(9), bytes: 10 };
         parts.iter_mut().for_each(|part| part.segments[0].chunks = vec![other]);
         for track in &mut tracks {
-            let of_track: Vec<_> = parts.iter().filter(|part| part.track == track.name).cloned().collect();
+            let of_track: Vec<_> =
+                parts.iter().filter(|part| part.track == track.name).cloned().collect();
             track.parts = track_of(&track.name, asset.ballot, &of_track, 0).parts;
         }
     }
@@ -194,7 +216,8 @@ struct Playback {
 }
 
 pub(crate) fn playback_fingerprint(tables: &MemKvStore) -> PlaybackFingerprint {
-    let live = all::<Assets>(tables).into_iter().filter(|(_, asset)| asset.state == AssetState::Live);
+    let live =
+        all::<Assets>(tables).into_iter().filter(|(_, asset)| asset.state == AssetState::Live);
     let playback = |asset: &AssetRecord| Playback {
         since: asset.placement_epoch,
         version: asset.version,
@@ -218,11 +241,15 @@ impl PlaybackFingerprint {
         for (id, was) in &self.0 {
             let Some(is) = after.0.get(id) else { continue };
             assert!(was.since <= is.since, "{id} went back to an older epoch after {command:?}");
-            assert!(was.version <= is.version, "{id} went back to an older version after {command:?}");
+            assert!(
+                was.version <= is.version,
+                "{id} went back to an older version after {command:?}"
+            );
             let mut expected = was.plays.clone();
             match (command, expected.as_mut().filter(|_| was.version < is.version)) {
                 (Command::TrackCommit { asset, track, .. }, Some(plays)) if asset == id => {
-                    let (.., segments) = is.plays.iter().flatten().next_back().expect("it has tracks");
+                    let (.., segments) =
+                        is.plays.iter().flatten().next_back().expect("it has tracks");
                     plays.push((track.name.clone(), track.sha256, segments.clone()));
                 }
                 (Command::TrackRemove { asset, track }, Some(plays)) if asset == id => {
@@ -230,7 +257,10 @@ impl PlaybackFingerprint {
                 }
                 _ => {}
             }
-            assert!(expected.is_none() || expected == is.plays, "{id} plays something else after {command:?}");
+            assert!(
+                expected.is_none() || expected == is.plays,
+                "{id} plays something else after {command:?}"
+            );
         }
     }
 }

@@ -23,14 +23,18 @@ use vs_core::{
     id::{AssetId, Ballot, ClusterId, Epoch, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
     limit::{SLOT_NODES_MAX, SLOTS, STRIPE_DATA},
-    manifest::{ChunkRef, MisplacedReplica, ORIGINAL_TRACK, Part, PartRef, Segment, StripeParity, Track, TrackKind},
+    manifest::{
+        ChunkRef, MisplacedReplica, ORIGINAL_TRACK, Part, PartRef, Segment, StripeParity, Track,
+        TrackKind,
+    },
 };
 
 use super::*;
 use crate::meta::{
     apply::{apply, is_housekeeping_due},
     table::{
-        AssetRecord, DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo, TICK_MS_MAX, TrackOptions,
+        AssetRecord, DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo,
+        TICK_MS_MAX, TrackOptions,
     },
 };
 
@@ -116,15 +120,20 @@ pub(crate) fn removal(node: u64) -> Command {
 
 /// A layout of these nodes, all of them in each of its slots.
 pub(crate) fn layout(epoch: Epoch, ids: &[NodeId], slots: usize) -> Layout {
-    let node =
-        |&id| LayoutNode { id, zone: "default".to_owned(), weight_milli: 1_000, desired_state: DesiredState::In };
+    let node = |&id| LayoutNode {
+        id,
+        zone: "default".to_owned(),
+        weight_milli: 1_000,
+        desired_state: DesiredState::In,
+    };
     let all = (0..).zip(ids).map(|(at, _)| at).take(SLOT_NODES_MAX).collect();
     Layout::new(epoch, ids.iter().map(node).collect(), vec![all; slots]).expect("valid")
 }
 
 /// The same by the desired state of nodes: those that are not `In` have no slots, unless none is `In`.
 pub(crate) fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> Layout {
-    let state = |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
+    let state =
+        |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
     let node = |node: LayoutNode| LayoutNode { desired_state: state(node.id), ..node };
     let nodes: Vec<_> = layout(epoch, ids, 1).nodes.into_iter().map(node).collect();
     let stays = |at: &u16| nodes[usize::from(*at)].desired_state == DesiredState::In;
@@ -139,13 +148,20 @@ pub(crate) fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> La
 /// The same, with another node first in each slot.
 pub(crate) fn rotated_layout(epoch: Epoch, ids: &[NodeId]) -> Layout {
     let whole = layout(epoch, ids, 1);
-    let slot = |slot: usize| (0..ids.len()).map(move |at| u16::try_from((slot + at) % ids.len()).expect("few"));
+    let slot = |slot: usize| {
+        (0..ids.len()).map(move |at| u16::try_from((slot + at) % ids.len()).expect("few"))
+    };
     let slots = (0..SLOTS).map(|at| slot(at).take(SLOT_NODES_MAX).collect());
     Layout::new(epoch, whole.nodes, slots.collect()).expect("valid")
 }
 
 pub(crate) fn bootstrap() -> Command {
-    let dir = DirSpec { key: Uuid::from_u128(1), path: "/data".to_owned(), fault: None, fault_cleared: false };
+    let dir = DirSpec {
+        key: Uuid::from_u128(1),
+        path: "/data".to_owned(),
+        fault: None,
+        fault_cleared: false,
+    };
     Command::Bootstrap { cluster: ClusterId::from_random([7; 16]), node: spec(), dirs: vec![dir] }
 }
 
@@ -204,7 +220,10 @@ pub(crate) fn coded(mut part: Part, scheme: Scheme, first_stripe: u64) -> Part {
     let chunks: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).collect();
     let parity = |(stripe, data): (u64, &[&ChunkRef])| {
         let bytes = data.iter().map(|chunk| chunk.bytes).max().expect("not empty");
-        let chunk = |no: u8| ChunkRef { hash: Hash::of(format!("{} {stripe} {no}", part.track).as_bytes()), bytes };
+        let chunk = |no: u8| ChunkRef {
+            hash: Hash::of(format!("{} {stripe} {no}", part.track).as_bytes()),
+            bytes,
+        };
         StripeParity { stripe, chunks: vec![chunk(0), chunk(1)] }
     };
     let parity: Vec<_> = (first_stripe..).zip(chunks.chunks(STRIPE_DATA)).map(parity).collect();
@@ -272,9 +291,16 @@ impl TestMeta {
     }
 
     /// Receives and stores the original; returns the last answer.
-    pub(crate) fn store_original(&mut self, n: u8, asset: AssetId, ballot: Ballot, content: u8) -> Response {
+    pub(crate) fn store_original(
+        &mut self,
+        n: u8,
+        asset: AssetId,
+        ballot: Ballot,
+        content: u8,
+    ) -> Response {
         let sha256 = content_hash(content);
-        let received = Command::UploadReceived { upload: upload_id(n), ballot, sha256, bytes: ORIGINAL_BYTES };
+        let received =
+            Command::UploadReceived { upload: upload_id(n), ballot, sha256, bytes: ORIGINAL_BYTES };
         let answer = self.run(received);
         if answer != Response::Done {
             return answer;
@@ -285,7 +311,13 @@ impl TestMeta {
         self.run(original_stored(n, ballot, content))
     }
 
-    pub(crate) fn commit(&mut self, n: u8, asset: AssetId, ballot: Ballot, content: u8) -> Response {
+    pub(crate) fn commit(
+        &mut self,
+        n: u8,
+        asset: AssetId,
+        ballot: Ballot,
+        content: u8,
+    ) -> Response {
         self.run(put(asset, ballot, &part("v0", 0, content)));
         self.run(commit(n, vec![track("v0", ballot, 1, content)], ballot))
     }
@@ -317,7 +349,10 @@ impl TestMeta {
     pub(crate) fn set_layout(&mut self, ids: &[u64]) {
         let ids: Vec<_> = ids.iter().copied().map(NodeId).collect();
         let epoch = self.view().current_epoch().expect("readable").expect("bootstrapped").next();
-        assert_eq!(self.run(Command::LayoutSet { layout: layout(epoch, &ids, SLOTS) }), Response::Done);
+        assert_eq!(
+            self.run(Command::LayoutSet { layout: layout(epoch, &ids, SLOTS) }),
+            Response::Done
+        );
     }
 
     pub(crate) fn asset(&self, id: AssetId) -> AssetRecord {
@@ -326,7 +361,11 @@ impl TestMeta {
 }
 
 /// The parts and tracks of an asset in another scheme.
-pub(crate) fn rewritten(view: View<'_>, asset: &AssetRecord, scheme: Scheme) -> (Vec<Part>, Vec<Track>) {
+pub(crate) fn rewritten(
+    view: View<'_>,
+    asset: &AssetRecord,
+    scheme: Scheme,
+) -> (Vec<Part>, Vec<Track>) {
     let mut parts: Vec<Part> = Vec::new();
     for part in view.parts_of(asset) {
         let part = Part { misplaced: vec![], ..part.expect("a live asset has its parts") };
@@ -335,9 +374,15 @@ pub(crate) fn rewritten(view: View<'_>, asset: &AssetRecord, scheme: Scheme) -> 
         parts.push(coded(part, scheme, stripes));
     }
     let track = |old: &Track| {
-        let of_track: Vec<_> = parts.iter().filter(|part| part.track == old.name).cloned().collect();
+        let of_track: Vec<_> =
+            parts.iter().filter(|part| part.track == old.name).cloned().collect();
         let new = track_of(&old.name, asset.ballot, &of_track, 0);
-        Track { ballot: asset.ballot, parts: new.parts, parity_bytes: new.parity_bytes, ..old.clone() }
+        Track {
+            ballot: asset.ballot,
+            parts: new.parts,
+            parity_bytes: new.parity_bytes,
+            ..old.clone()
+        }
     };
     let tracks = asset.tracks.iter().map(track).collect();
     (parts, tracks)
@@ -345,7 +390,13 @@ pub(crate) fn rewritten(view: View<'_>, asset: &AssetRecord, scheme: Scheme) -> 
 
 pub(crate) fn original_stored(n: u8, ballot: Ballot, content: u8) -> Command {
     let track = Box::new(track(ORIGINAL_TRACK, ballot, 2, content));
-    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track, sidecars: Vec::new() }
+    Command::OriginalStored {
+        upload: upload_id(n),
+        ballot,
+        source: SourceInfo::default(),
+        track,
+        sidecars: Vec::new(),
+    }
 }
 
 pub(crate) fn commit(n: u8, tracks: Vec<Track>, ballot: Ballot) -> Command {

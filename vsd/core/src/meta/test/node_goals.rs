@@ -2,7 +2,8 @@
 
 use crate::meta::apply::MIGRATION_HOLD_MS;
 use crate::meta::table::{
-    ClusterRecord, JobKind, JobNote, JobRecord, JobState, LeaderTerm, NodeRecord, NodeSpec, Response, Role,
+    ClusterRecord, JobKind, JobNote, JobRecord, JobState, LeaderTerm, NodeRecord, NodeSpec,
+    Response, Role,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,8 +36,9 @@ pub(crate) struct NodeJobSnapshot {
 
 pub(crate) fn node_job_snapshot(tables: &MemKvStore, command: &Command) -> NodeJobSnapshot {
     let view = View::new(tables);
-    let holds =
-        |node: NodeId| layouts_in_use(tables).expect("readable").iter().any(|layout| may_hold_chunks(layout, node));
+    let holds = |node: NodeId| {
+        layouts_in_use(tables).expect("readable").iter().any(|layout| may_hold_chunks(layout, node))
+    };
     let removed = if let Command::NodeRemove { node, .. } = command { Some(*node) } else { None };
     NodeJobSnapshot {
         jobs: all::<Jobs>(tables).into_iter().collect(),
@@ -51,28 +53,45 @@ impl NodeJobSnapshot {
     /// Panics unless the command may change the state like this.
     pub(crate) fn assert_leads_to(&self, after: &Self, command: &Command) {
         for (id, job) in self.jobs.iter().filter(|(_, job)| job.state.is_over()) {
-            assert!(after.jobs.get(id).is_none_or(|now| now == job), "job {id} had ended before {command:?}");
+            assert!(
+                after.jobs.get(id).is_none_or(|now| now == job),
+                "job {id} had ended before {command:?}"
+            );
         }
         for (id, node) in &after.nodes {
             let Some(before) = self.nodes.get(id) else { continue };
             if node.removed && !before.removed {
                 self.assert_removable(before, node, command);
             }
-            let accepts_chunks =
-                |node: &NodeRecord| node.desired_state == DesiredState::In && node.has_role(Role::Storage);
+            let accepts_chunks = |node: &NodeRecord| {
+                node.desired_state == DesiredState::In && node.has_role(Role::Storage)
+            };
             if accepts_chunks(before) && node.desired_state != DesiredState::In {
-                assert!(after.nodes.values().any(accepts_chunks), "no node accepts chunks after {command:?}");
+                assert!(
+                    after.nodes.values().any(accepts_chunks),
+                    "no node accepts chunks after {command:?}"
+                );
             }
-            let stays = |node: &NodeRecord| node.desired_state != DesiredState::Out && node.has_role(Role::Metadata);
+            let stays = |node: &NodeRecord| {
+                node.desired_state != DesiredState::Out && node.has_role(Role::Metadata)
+            };
             if stays(before) && node.desired_state == DesiredState::Out {
-                assert!(after.nodes.values().any(stays), "no metadata node remains after {command:?}");
+                assert!(
+                    after.nodes.values().any(stays),
+                    "no metadata node remains after {command:?}"
+                );
             }
         }
-        for (id, job) in
-            after.jobs.iter().filter(|(id, job)| self.jobs.get(id).is_none_or(|was| was.state != job.state))
+        for (id, job) in after
+            .jobs
+            .iter()
+            .filter(|(id, job)| self.jobs.get(id).is_none_or(|was| was.state != job.state))
         {
             if let (JobKind::Remove, JobState::Done, Some(node)) = (job.kind, job.state, job.node) {
-                assert!(after.nodes[&node].removed && !self.nodes[&node].removed, "job {id} ends with its node");
+                assert!(
+                    after.nodes[&node].removed && !self.nodes[&node].removed,
+                    "job {id} ends with its node"
+                );
             }
         }
         if let Command::JobControl { job, action: JobAction::Cancel } = command
@@ -80,7 +99,9 @@ impl NodeJobSnapshot {
         {
             self.assert_cancelled(job, after);
         }
-        if let Command::MovesStop { .. } | Command::MovesStart | Command::JobControl { .. } = command {
+        if let Command::MovesStop { .. } | Command::MovesStart | Command::JobControl { .. } =
+            command
+        {
             return;
         }
         assert_eq!(
@@ -90,7 +111,9 @@ impl NodeJobSnapshot {
     }
 
     fn assert_removable(&self, before: &NodeRecord, node: &NodeRecord, command: &Command) {
-        let Command::NodeRemove { lost, job, .. } = command else { panic!("{command:?} removes {}", node.id) };
+        let Command::NodeRemove { lost, job, .. } = command else {
+            panic!("{command:?} removes {}", node.id)
+        };
         let held = self.holding.contains(&node.id);
         assert_eq!(held, node.lost, "a node with needed chunks is lost");
         assert!(!held || *lost, "{} may hold chunks that were not given up", node.id);
@@ -105,7 +128,11 @@ impl NodeJobSnapshot {
 
     fn assert_cancelled(&self, job: &JobRecord, after: &Self) {
         let now = &after.jobs[&job.id];
-        assert_eq!(now.state == JobState::Cancelled, job.kind != JobKind::Repair, "{job:?} is not cancelled: {now:?}");
+        assert_eq!(
+            now.state == JobState::Cancelled,
+            job.kind != JobKind::Repair,
+            "{job:?} is not cancelled: {now:?}"
+        );
         match (job.kind, job.node) {
             (JobKind::Drain | JobKind::Remove, Some(node)) => {
                 assert_eq!(after.nodes[&node].desired_state, DesiredState::In)
@@ -138,9 +165,16 @@ fn job(meta: &TestMeta, id: u64) -> JobRecord {
 
 /// Sets the next layout by the desired state of all nodes.
 fn set_desired_layout(meta: &mut TestMeta) -> Epoch {
-    let ids: Vec<_> = meta.view().nodes(None, 99).expect("readable").into_iter().filter(|node| !node.removed).collect();
+    let ids: Vec<_> = meta
+        .view()
+        .nodes(None, 99)
+        .expect("readable")
+        .into_iter()
+        .filter(|node| !node.removed)
+        .collect();
     let epoch = meta.view().current_epoch().expect("readable").expect("bootstrapped").next();
-    let layout = desired_layout(meta.view(), epoch, &ids.iter().map(|node| node.id).collect::<Vec<_>>());
+    let layout =
+        desired_layout(meta.view(), epoch, &ids.iter().map(|node| node.id).collect::<Vec<_>>());
     assert_eq!(meta.run(Command::LayoutSet { layout }), Response::Done);
     epoch
 }
@@ -154,8 +188,14 @@ pub(crate) fn command_of(view: View<'_>, step: NodeJobStep) -> Command {
         NodeJobStep::End(id) => put(job(id, JobState::Done)),
         NodeJobStep::Remove { node, job } => {
             let current = view.current_layout().expect("readable").expect("bootstrapped");
-            let left = current.nodes.iter().map(|node| node.id).filter(|id| *id != node).collect::<Vec<_>>();
-            let layout = current.contains(node).then(|| desired_layout(view, current.epoch.next(), &left));
+            let left = current
+                .nodes
+                .iter()
+                .map(|node| node.id)
+                .filter(|id| *id != node)
+                .collect::<Vec<_>>();
+            let layout =
+                current.contains(node).then(|| desired_layout(view, current.epoch.next(), &left));
             Command::NodeRemove { node, layout, lost: false, job: Some(job) }
         }
     }
@@ -181,15 +221,27 @@ fn node_is_drained_then_removed() {
     assert_eq!(set_state(&mut meta, TWO, DesiredState::Out), now(2, JobState::Waiting), "a repeat");
     assert_eq!(run_node_jobs(&mut meta), [], "it holds chunks");
     let remove = |job| Command::NodeRemove { node: TWO, layout: None, lost: false, job };
-    assert_eq!(code(&meta.run(remove(Some(JobId(2))))), Some(ErrorCode::Conflict), "it is not running");
-    let ended = |id, state| JobRecord { id: JobId(id), ..JobRecord::new(JobKind::Drain, state, "n2") };
-    for (id, state) in [(1, JobState::Done), (1, JobState::Failed), (2, JobState::Done), (0, JobState::Running)] {
+    assert_eq!(
+        code(&meta.run(remove(Some(JobId(2))))),
+        Some(ErrorCode::Conflict),
+        "it is not running"
+    );
+    let ended =
+        |id, state| JobRecord { id: JobId(id), ..JobRecord::new(JobKind::Drain, state, "n2") };
+    for (id, state) in
+        [(1, JobState::Done), (1, JobState::Failed), (2, JobState::Done), (0, JobState::Running)]
+    {
         let put = Command::JobPut { job: ended(id, state), term: LeaderTerm::new(0, NodeId(0)) };
         assert!(code(&meta.run(put)).is_some(), "{id} {state:?} is not for the leader to decide");
     }
     let epoch = set_desired_layout(&mut meta);
     assert_eq!(run_node_jobs(&mut meta), [], "the asset is placed by the epoch before");
-    let placed = Command::AssetPlaced { asset, version: Version(1), epoch, term: LeaderTerm::new(0, NodeId(0)) };
+    let placed = Command::AssetPlaced {
+        asset,
+        version: Version(1),
+        epoch,
+        term: LeaderTerm::new(0, NodeId(0)),
+    };
     assert_eq!(meta.run(placed), Response::Done);
     let upload = meta.open(UploadBegin { node: TWO, ..begin(2) });
     assert_eq!(run_node_jobs(&mut meta), [NodeJobStep::End(JobId(1))]);
@@ -200,8 +252,16 @@ fn node_is_drained_then_removed() {
     assert_eq!(run_node_jobs(&mut meta), []);
     let removed = record(&meta, TWO);
     assert_eq!((removed.removed, removed.lost, job(&meta, 2).state), (true, false, JobState::Done));
-    assert_eq!(code(&control(&mut meta, 2, JobAction::Cancel)), Some(ErrorCode::Conflict), "it is done");
-    assert_eq!(code(&set_state(&mut meta, TWO, DesiredState::In)), Some(ErrorCode::Conflict), "it was removed");
+    assert_eq!(
+        code(&control(&mut meta, 2, JobAction::Cancel)),
+        Some(ErrorCode::Conflict),
+        "it is done"
+    );
+    assert_eq!(
+        code(&set_state(&mut meta, TWO, DesiredState::In)),
+        Some(ErrorCode::Conflict),
+        "it was removed"
+    );
 }
 
 #[test]
@@ -209,13 +269,19 @@ fn last_storage_node_cannot_be_drained() {
     let mut meta = TestMeta::of(2);
     assert_eq!(set_state(&mut meta, NodeId(1), DesiredState::Draining), now(1, JobState::Running));
     for desired in [DesiredState::Draining, DesiredState::Out] {
-        let Response::Rejected(rejection) = set_state(&mut meta, TWO, desired) else { panic!("not rejected") };
+        let Response::Rejected(rejection) = set_state(&mut meta, TWO, desired) else {
+            panic!("not rejected")
+        };
         let expected = Failure::new(ErrorCode::Conflict, "n2 is the last node that accepts chunks")
             .because("n1 is being drained")
             .hint("vsctl node undrain n1");
         assert_eq!(Failure::from(rejection), expected);
     }
-    assert_eq!(set_state(&mut meta, NodeId(1), DesiredState::Draining), now(1, JobState::Running), "a repeat");
+    assert_eq!(
+        set_state(&mut meta, NodeId(1), DesiredState::Draining),
+        now(1, JobState::Running),
+        "a repeat"
+    );
     assert_eq!(set_state(&mut meta, NodeId(1), DesiredState::In), Response::Done);
     assert_eq!(job(&meta, 1).state, JobState::Cancelled);
     assert_eq!(set_state(&mut meta, TWO, DesiredState::Draining), now(2, JobState::Running));
@@ -240,7 +306,11 @@ fn last_metadata_node_cannot_be_removed() {
     };
     let undrain = ("n3 is being removed".to_owned(), "vsctl node undrain n3".to_owned());
     assert_eq!(refused(&mut meta), undrain, "n3 does not count, because it is being removed");
-    assert_eq!(set_state(&mut meta, NodeId(1), DesiredState::Draining), now(3, JobState::Running), "it can be drained");
+    assert_eq!(
+        set_state(&mut meta, NodeId(1), DesiredState::Draining),
+        now(3, JobState::Running),
+        "it can be drained"
+    );
     assert_eq!(refused(&mut meta), undrain);
     meta.run(Command::NodeUpdate { node: NodeId(3), spec: storage, dirs: vec![] });
     assert_eq!(
@@ -265,8 +335,12 @@ fn chunks_of_a_lost_node_are_given_up_only_on_request() {
     assert_eq!(meta.run(remove(&meta, true)), Response::Done);
     assert_eq!((record(&meta, TWO).removed, record(&meta, TWO).lost), (true, true));
     assert_eq!([1, 2].map(|id| job(&meta, id).state), [JobState::Cancelled, JobState::Done]);
-    let placed =
-        Command::AssetPlaced { asset, version: Version(1), epoch: Epoch(3), term: LeaderTerm::new(0, NodeId(0)) };
+    let placed = Command::AssetPlaced {
+        asset,
+        version: Version(1),
+        epoch: Epoch(3),
+        term: LeaderTerm::new(0, NodeId(0)),
+    };
     assert_eq!(meta.run(placed), Response::Done, "the remaining replicas are placed again");
     invariant::check(&meta.tables);
 }
@@ -275,12 +349,22 @@ fn chunks_of_a_lost_node_are_given_up_only_on_request() {
 fn cancelled_job_stays_cancelled_until_retried() {
     let mut meta = TestMeta::of(5);
     let asset = meta.upload(1, 1);
-    let of = |kind| JobRecord { asset: Some(asset), ..JobRecord::new(kind, JobState::Running, "Film 1") };
-    let open = |meta: &mut TestMeta, job| meta.run(Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) });
+    let of = |kind| JobRecord {
+        asset: Some(asset),
+        ..JobRecord::new(kind, JobState::Running, "Film 1")
+    };
+    let open = |meta: &mut TestMeta, job| {
+        meta.run(Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) })
+    };
     assert_eq!(open(&mut meta, of(JobKind::Repair)), now(1, JobState::Running));
-    let Response::Rejected(rejection) = control(&mut meta, 1, JobAction::Cancel) else { panic!("not rejected") };
+    let Response::Rejected(rejection) = control(&mut meta, 1, JobAction::Cancel) else {
+        panic!("not rejected")
+    };
     let failure = Failure::from(rejection);
-    assert_eq!((failure.code, failure.hint.as_deref()), (ErrorCode::Conflict, Some("vsctl job pause 1")));
+    assert_eq!(
+        (failure.code, failure.hint.as_deref()),
+        (ErrorCode::Conflict, Some("vsctl job pause 1"))
+    );
 
     open(&mut meta, JobRecord::new(JobKind::Move, JobState::Paused, "moves"));
     let may_move = |meta: &TestMeta, epoch| {
@@ -292,9 +376,17 @@ fn cancelled_job_stays_cancelled_until_retried() {
     assert_eq!(control(&mut meta, 2, JobAction::Retry), now(3, JobState::Running));
     assert!(may_move(&meta, 2));
     assert_eq!(control(&mut meta, 2, JobAction::Retry), now(3, JobState::Running), "no second job");
-    assert_eq!(code(&meta.run(Command::MovesStop { epoch: Epoch(3) })), Some(ErrorCode::Conflict), "no such epoch yet");
+    assert_eq!(
+        code(&meta.run(Command::MovesStop { epoch: Epoch(3) })),
+        Some(ErrorCode::Conflict),
+        "no such epoch yet"
+    );
     meta.run(Command::MovesStop { epoch: Epoch(1) });
-    assert_eq!((job(&meta, 3).state, may_move(&meta, 2)), (JobState::Running, true), "it moves to a newer epoch");
+    assert_eq!(
+        (job(&meta, 3).state, may_move(&meta, 2)),
+        (JobState::Running, true),
+        "it moves to a newer epoch"
+    );
     meta.run(Command::MovesStop { epoch: Epoch(2) });
     assert_eq!((job(&meta, 3).state, may_move(&meta, 2)), (JobState::Cancelled, false));
     assert_eq!((meta.run(Command::MovesStart), may_move(&meta, 1)), (Response::Done, true));
@@ -305,7 +397,12 @@ fn cancelled_job_stays_cancelled_until_retried() {
         epoch,
         term: LeaderTerm::new(0, NodeId(0)),
     };
-    meta.run(Command::AssetPlaced { asset, version: Version(1), epoch: Epoch(2), term: LeaderTerm::new(0, NodeId(0)) });
+    meta.run(Command::AssetPlaced {
+        asset,
+        version: Version(1),
+        epoch: Epoch(2),
+        term: LeaderTerm::new(0, NodeId(0)),
+    });
     assert!(matches!(meta.run(version(Epoch(2))), Response::Pending { .. }));
     open(&mut meta, of(JobKind::Migrate));
     assert_eq!(control(&mut meta, 4, JobAction::Cancel), now(4, JobState::Cancelled));
@@ -315,9 +412,17 @@ fn cancelled_job_stays_cancelled_until_retried() {
     assert!(matches!(meta.run(version(Epoch(2))), Response::Pending { .. }));
     open(&mut meta, of(JobKind::Migrate));
     control(&mut meta, 5, JobAction::Cancel);
-    assert_eq!(control(&mut meta, 5, JobAction::Retry), now(6, JobState::Waiting), "until the leader begins it");
+    assert_eq!(
+        control(&mut meta, 5, JobAction::Retry),
+        now(6, JobState::Waiting),
+        "until the leader begins it"
+    );
     assert!(matches!(meta.run(version(Epoch(2))), Response::Pending { .. }));
-    assert_eq!(code(&control(&mut meta, 6, JobAction::Retry)), Some(ErrorCode::Conflict), "it is open");
+    assert_eq!(
+        code(&control(&mut meta, 6, JobAction::Retry)),
+        Some(ErrorCode::Conflict),
+        "it is open"
+    );
     invariant::check(&meta.tables);
 }
 
@@ -328,12 +433,19 @@ fn job_log_keeps_the_newest_lines() {
     let mut update = job(&meta, 1);
     control(&mut meta, 1, JobAction::Pause);
     update.log = (0..3).map(|at| (at, JobNote::Text(format!("line {at}")))).collect();
-    let put =
-        Command::JobPut { job: JobRecord { bytes_done: 7, ..update.clone() }, term: LeaderTerm::new(0, NodeId(0)) };
+    let put = Command::JobPut {
+        job: JobRecord { bytes_done: 7, ..update.clone() },
+        term: LeaderTerm::new(0, NodeId(0)),
+    };
     for _ in 0..2 {
         assert_eq!(meta.run(put.clone()), now(1, JobState::Paused));
-        let lines: Vec<_> = job(&meta, 1).log.into_iter().map(|(_, line)| line.to_string()).collect();
-        assert_eq!(lines, ["line 0", "line 1", "line 2", "paused"], "nothing is lost, nothing twice");
+        let lines: Vec<_> =
+            job(&meta, 1).log.into_iter().map(|(_, line)| line.to_string()).collect();
+        assert_eq!(
+            lines,
+            ["line 0", "line 1", "line 2", "paused"],
+            "nothing is lost, nothing twice"
+        );
     }
     let record = job(&meta, 1);
     assert_eq!((record.kind, record.node, record.bytes_done), (JobKind::Drain, Some(TWO), 7));

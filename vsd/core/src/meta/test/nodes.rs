@@ -1,6 +1,8 @@
 //! Joining and removing nodes, layouts and incarnations, by example.
 
-use crate::meta::table::{AssetIdState, DirSpec, NodeRecord, NodeSpec, Response, Role, nodes::NODES_MAX};
+use crate::meta::table::{
+    AssetIdState, DirSpec, NodeRecord, NodeSpec, Response, Role, nodes::NODES_MAX,
+};
 use std::collections::BTreeSet;
 
 use vs_core::id::DirId;
@@ -34,7 +36,12 @@ fn remove(meta: &mut TestMeta, node: NodeId, ids: &[NodeId]) -> Response {
 }
 
 fn stored_epochs(meta: &TestMeta) -> Vec<Epoch> {
-    meta.view().layouts_since(Epoch(1), 99).expect("readable").iter().map(|layout| layout.epoch).collect()
+    meta.view()
+        .layouts_since(Epoch(1), 99)
+        .expect("readable")
+        .iter()
+        .map(|layout| layout.epoch)
+        .collect()
 }
 
 fn record(meta: &TestMeta, id: NodeId) -> NodeRecord {
@@ -44,9 +51,15 @@ fn record(meta: &TestMeta, id: NodeId) -> NodeRecord {
 #[test]
 fn join_is_idempotent_and_operator_overrides_persist() {
     let mut meta = TestMeta::new();
-    assert_eq!([joined(&mut meta, 7), joined(&mut meta, 8), joined(&mut meta, 7)], [TWO, THREE, TWO]);
-    let set_node =
-        |zone: Option<&str>, weight_milli| Command::NodeSet { node: TWO, zone: zone.map(str::to_owned), weight_milli };
+    assert_eq!(
+        [joined(&mut meta, 7), joined(&mut meta, 8), joined(&mut meta, 7)],
+        [TWO, THREE, TWO]
+    );
+    let set_node = |zone: Option<&str>, weight_milli| Command::NodeSet {
+        node: TWO,
+        zone: zone.map(str::to_owned),
+        weight_milli,
+    };
     assert_eq!((record(&meta, TWO).zone(), record(&meta, TWO).weight_milli()), ("default", 1_000));
     assert_eq!(meta.run(set_node(Some("attic"), None)), Response::Done);
     assert_eq!(meta.run(set_node(None, Some(2_500))), Response::Done);
@@ -81,7 +94,11 @@ fn layout_must_be_the_next_epoch_with_storage_nodes_only() {
     assert_eq!(meta.tables, before);
     let spec = NodeSpec { roles: BTreeSet::from([Role::Metadata]), ..spec() };
     meta.run(Command::NodeUpdate { node: THREE, spec, dirs: vec![] });
-    assert_eq!(code(&set(&mut meta, &[ONE, THREE])), Some(ErrorCode::Conflict), "it has no storage role");
+    assert_eq!(
+        code(&set(&mut meta, &[ONE, THREE])),
+        Some(ErrorCode::Conflict),
+        "it has no storage role"
+    );
 
     assert_eq!(meta.run(Command::LayoutSet { layout: good.clone() }), Response::Done);
     assert_eq!(meta.view().current_layout(), Ok(Some(good.clone())));
@@ -101,7 +118,11 @@ fn epochs_are_kept_from_the_oldest_one_in_use() {
     assert_eq!(stored_epochs(&meta), [1, 2, 3].map(Epoch));
     meta.run(Command::VideoPurge { video: video_id(2) });
     set(&mut meta, &[ONE, TWO]);
-    assert_eq!(stored_epochs(&meta), [1, 2, 3, 4].map(Epoch), "the first asset may be read by any of them");
+    assert_eq!(
+        stored_epochs(&meta),
+        [1, 2, 3, 4].map(Epoch),
+        "the first asset may be read by any of them"
+    );
     meta.run(Command::VideoPurge { video: video_id(1) });
     set(&mut meta, &[TWO, ONE]);
     assert_eq!(stored_epochs(&meta), [5].map(Epoch));
@@ -120,7 +141,11 @@ fn node_that_may_hold_chunks_cannot_be_removed() {
     set(&mut meta, &[ONE, three]);
     set(&mut meta, &[ONE]);
     for node in [ONE, two] {
-        assert_eq!(code(&remove(&mut meta, node, &[])), Some(ErrorCode::Conflict), "{node} may hold chunks of {asset}");
+        assert_eq!(
+            code(&remove(&mut meta, node, &[])),
+            Some(ErrorCode::Conflict),
+            "{node} may hold chunks of {asset}"
+        );
     }
     let short_lived = joined(&mut meta, 9);
     set(&mut meta, &[ONE, short_lived]);
@@ -137,15 +162,32 @@ fn node_that_may_hold_chunks_cannot_be_removed() {
         assert_eq!(remove(&mut meta, node, &[]), Response::Done, "the chunks on it are not needed");
     }
 
-    assert_eq!(code(&remove(&mut meta, ONE, &[])), Some(ErrorCode::Conflict), "the current layout lists it");
-    assert_eq!(code(&remove(&mut meta, ONE, &[ONE, three])), Some(ErrorCode::Conflict), "the next one lists it too");
-    assert_eq!(code(&remove(&mut meta, ONE, &[two])), Some(ErrorCode::Conflict), "the next one lists a removed node");
+    assert_eq!(
+        code(&remove(&mut meta, ONE, &[])),
+        Some(ErrorCode::Conflict),
+        "the current layout lists it"
+    );
+    assert_eq!(
+        code(&remove(&mut meta, ONE, &[ONE, three])),
+        Some(ErrorCode::Conflict),
+        "the next one lists it too"
+    );
+    assert_eq!(
+        code(&remove(&mut meta, ONE, &[two])),
+        Some(ErrorCode::Conflict),
+        "the next one lists a removed node"
+    );
     assert_eq!(remove(&mut meta, ONE, &[three]), Response::Done);
     assert_eq!(remove(&mut meta, ONE, &[]), Response::Done, "a repeat");
-    assert_eq!(code(&remove(&mut meta, three, &[])), Some(ErrorCode::Conflict), "the last metadata node");
+    assert_eq!(
+        code(&remove(&mut meta, three, &[])),
+        Some(ErrorCode::Conflict),
+        "the last metadata node"
+    );
     assert_eq!(code(&remove(&mut meta, NodeId(99), &[])), Some(ErrorCode::NotFound));
 
-    let removed: Vec<_> = meta.view().nodes(None, 9).expect("readable").iter().map(|node| node.removed).collect();
+    let removed: Vec<_> =
+        meta.view().nodes(None, 9).expect("readable").iter().map(|node| node.removed).collect();
     assert_eq!(removed, [true, true, false, true, true], "all stay listed");
     for command in [
         join(2),
@@ -169,7 +211,10 @@ fn the_limit_counts_members_and_all_of_them_are_read() {
         meta.run(join).into_result().is_ok()
     };
     assert_eq!((NODES_MAX..2 * NODES_MAX).filter(|key| admits(*key)).count(), NODES_MAX - 1);
-    assert_eq!(meta.view().all_nodes().expect("readable").iter().filter(|node| !node.removed).count(), NODES_MAX);
+    assert_eq!(
+        meta.view().all_nodes().expect("readable").iter().filter(|node| !node.removed).count(),
+        NODES_MAX
+    );
 }
 
 #[test]
@@ -195,20 +240,32 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
     let (live, dead) = (meta.upload(1, 1), meta.upload(2, 2));
     meta.run(Command::VideoPurge { video: video_id(2) });
     meta.housekeep(9);
-    let fate = |meta: &TestMeta, id: u64| meta.view().asset_id_state(AssetId(id)).expect("readable");
+    let fate =
+        |meta: &TestMeta, id: u64| meta.view().asset_id_state(AssetId(id)).expect("readable");
     for incarnation in 1..=2 {
         let base = incarnation << 48;
         assert_eq!(next_incarnation(&mut meta), incarnation);
-        assert_eq!(meta.view().current_epoch(), Ok(Some(Epoch(base))), "the layout has an epoch of its own");
+        assert_eq!(
+            meta.view().current_epoch(),
+            Ok(Some(Epoch(base))),
+            "the layout has an epoch of its own"
+        );
         assert_eq!(set(&mut meta, &[ONE]), Response::Done);
         assert_eq!(joined(&mut meta, u8::try_from(incarnation).expect("small")), NodeId(base));
-        let dirs = (1..=2).map(|key| DirSpec { key: Uuid::from_u128(key), ..dir(incarnation) }).collect();
+        let dirs =
+            (1..=2).map(|key| DirSpec { key: Uuid::from_u128(key), ..dir(incarnation) }).collect();
         let update = meta.run(Command::NodeUpdate { node: NodeId(base), spec: spec(), dirs });
-        assert_eq!(update, Response::Node { node: NodeId(base), dirs: vec![DirId(base), DirId(base + 1)] });
+        assert_eq!(
+            update,
+            Response::Node { node: NodeId(base), dirs: vec![DirId(base), DirId(base + 1)] }
+        );
         let n = 10 + u8::try_from(incarnation).expect("small");
         let asset = meta.upload(n, n);
         assert_eq!(asset.0 >> 48, incarnation);
-        assert_eq!([fate(&meta, base), fate(&meta, base + 1)], [AssetIdState::Live, AssetIdState::Unallocated]);
+        assert_eq!(
+            [fate(&meta, base), fate(&meta, base + 1)],
+            [AssetIdState::Live, AssetIdState::Unallocated]
+        );
     }
     assert_eq!(
         [fate(&meta, live.0), fate(&meta, dead.0)],
@@ -216,11 +273,18 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
         "their state is known"
     );
     let lost = [dead.0 + 1, (1 << 48) - 1, (1 << 48) + 1, (2 << 48) - 1];
-    assert_eq!(lost.map(|id| fate(&meta, id)), [AssetIdState::Unknown; 4], "others may have been allocated");
+    assert_eq!(
+        lost.map(|id| fate(&meta, id)),
+        [AssetIdState::Unknown; 4],
+        "others may have been allocated"
+    );
     assert_eq!(fate(&meta, 3 << 48), AssetIdState::Unallocated);
     let video = meta.view().resolve("Film 1").expect("readable");
     assert!(matches!(video, VideoMatch::One(_)), "known videos stay");
-    assert!(begin_incarnation(&mut Txn::new(&MemKvStore::default()), 1).is_err(), "there is no cluster");
+    assert!(
+        begin_incarnation(&mut Txn::new(&MemKvStore::default()), 1).is_err(),
+        "there is no cluster"
+    );
 }
 
 fn dir(n: u64) -> DirSpec {

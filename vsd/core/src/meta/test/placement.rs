@@ -10,7 +10,12 @@ use crate::meta::{
 const FIRST: Version = Version(1);
 
 fn placed(asset: AssetId, version: u64, epoch: u64) -> Command {
-    Command::AssetPlaced { asset, version: Version(version), epoch: Epoch(epoch), term: LeaderTerm::new(0, NodeId(0)) }
+    Command::AssetPlaced {
+        asset,
+        version: Version(version),
+        epoch: Epoch(epoch),
+        term: LeaderTerm::new(0, NodeId(0)),
+    }
 }
 
 fn missing_on(place: u64) -> (u64, Option<u64>) {
@@ -57,21 +62,36 @@ fn misplaced_replicas_are_checked_merged_and_counted() {
         part_missing(1, &[handed_off(1, 4), handed_off(2, 4)]),
         Part { misplaced: part_missing(2, &[missing_on(1)]).misplaced, ..part_missing(1, &[]) },
     ] {
-        assert_eq!(code(&meta.run(put(asset, Ballot(1), &bad))), Some(ErrorCode::Invalid), "{:?}", bad.misplaced);
+        assert_eq!(
+            code(&meta.run(put(asset, Ballot(1), &bad))),
+            Some(ErrorCode::Invalid),
+            "{:?}",
+            bad.misplaced
+        );
     }
     assert_eq!((rows(&meta), counted(&meta, asset)), (0, (0, 0, 0)));
 
     // a node that joined after the upload began, and left the layout again
     let mut later = TestMeta::of(3);
     let early = later.open(begin(1));
-    let id = |response| if let Response::Node { node, .. } = response { node.0 } else { panic!("{response:?}") };
+    let id = |response| {
+        if let Response::Node { node, .. } = response { node.0 } else { panic!("{response:?}") }
+    };
     let (fourth, fifth) = (id(later.run(join(4))), id(later.run(join(5))));
     let handed_off_part = put(early, Ballot(1), &part_missing(1, &[handed_off(1, fourth)]));
-    assert_eq!(code(&later.run(handed_off_part.clone())), Some(ErrorCode::Invalid), "in no layout yet");
+    assert_eq!(
+        code(&later.run(handed_off_part.clone())),
+        Some(ErrorCode::Invalid),
+        "in no layout yet"
+    );
     later.set_layout(&[fourth, fifth]);
     later.set_layout(&[fifth]);
     assert!(matches!(later.run(handed_off_part), Response::Part { .. }));
-    assert_eq!(code(&later.run(removal(fourth))), Some(ErrorCode::Conflict), "it holds chunks that an upload needs");
+    assert_eq!(
+        code(&later.run(removal(fourth))),
+        Some(ErrorCode::Conflict),
+        "it holds chunks that an upload needs"
+    );
 
     let good = part_missing(1, &[handed_off(1, 4), handed_off(2, 5), missing_on(3)]);
     for _ in 0..2 {
@@ -95,7 +115,11 @@ fn handoff_node_holds_one_member_of_a_stripe() {
     let asset = meta.open(UploadBegin { redundancy: Redundancy::Erasure, ..begin(1) });
     let chunk = |n: u8| ChunkRef { hash: Hash::of(&[n]), bytes: n.into() };
     let coded_part = |no, chunks: &[u8]| {
-        coded(part_of("v0", no, chunks.iter().map(|n| chunk(*n)).collect()), Scheme::ERASURE_CODED, 0)
+        coded(
+            part_of("v0", no, chunks.iter().map(|n| chunk(*n)).collect()),
+            Scheme::ERASURE_CODED,
+            0,
+        )
     };
     let with = |mut part: Part, misplaced: &[(u8, u64, Option<u64>)]| {
         let row = |&(n, place, handoff): &(u8, u64, Option<u64>)| MisplacedReplica {
@@ -108,21 +132,34 @@ fn handoff_node_holds_one_member_of_a_stripe() {
     };
     // stripe 0 has chunks 1, 2, 3 on n1, n2, n3 and stripe 1 chunks 1, 4, 5 on the same; parity is on n4 and n5
     let part = coded_part(0, &[1, 2, 3, 1, 4, 5]);
-    for bad in [[(2, 1, None), (1, 1, None)], [(1, 1, Some(5)), (1, 1, None)], [(2, 2, Some(6)), (3, 3, Some(6))]] {
+    for bad in [
+        [(2, 1, None), (1, 1, None)],
+        [(1, 1, Some(5)), (1, 1, None)],
+        [(2, 2, Some(6)), (3, 3, Some(6))],
+    ] {
         let answer = meta.run(put(asset, Ballot(1), &with(part.clone(), &bad)));
         assert_eq!(code(&answer), Some(ErrorCode::Invalid), "{bad:?}");
     }
     let two = [(1, 1, Some(6)), (1, 1, Some(7)), (2, 2, Some(7)), (4, 2, Some(6)), (5, 3, None)];
-    assert_eq!(code(&meta.run(put(asset, Ballot(1), &with(part, &two)))), None, "each stripe has its own");
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(1), &with(part, &two)))),
+        None,
+        "each stripe has its own"
+    );
     assert_eq!(counted(&meta, asset), (4, 1, 5));
     let shared = [(1, 1, Some(6)), (2, 2, Some(6))];
     let part = coded_part(1, &[1, 2, 3, 4, 2, 5]);
-    assert_eq!(code(&meta.run(put(asset, Ballot(1), &with(part, &shared)))), None, "n6 stands in once in each stripe");
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(1), &with(part, &shared)))),
+        None,
+        "n6 stands in once in each stripe"
+    );
 }
 
 #[test]
 fn upload_is_erasure_coded_when_enough_nodes_exist() {
-    for (nodes, scheme) in [(4, Scheme::Replicate(3)), (5, Scheme::Erasure { data: 3, parity: 2 })] {
+    for (nodes, scheme) in [(4, Scheme::Replicate(3)), (5, Scheme::Erasure { data: 3, parity: 2 })]
+    {
         let mut meta = TestMeta::of(nodes);
         let asset = meta.open(UploadBegin { redundancy: Redundancy::Erasure, ..begin(1) });
         assert_eq!(meta.asset(asset).scheme, scheme);
@@ -135,12 +172,18 @@ fn upload_is_erasure_coded_when_enough_nodes_exist() {
 fn track_with_wrong_parity_is_rejected() {
     let chunk = |n: u8| ChunkRef { hash: Hash::of(&[n]), bytes: n.into() };
     let plain = |no| part_of(ORIGINAL_TRACK, no, vec![chunk(1), chunk(2), chunk(4), chunk(3)]);
-    let good = [coded(plain(0), Scheme::ERASURE_CODED, 0), coded(plain(1), Scheme::ERASURE_CODED, 2)];
+    let good =
+        [coded(plain(0), Scheme::ERASURE_CODED, 0), coded(plain(1), Scheme::ERASURE_CODED, 2)];
     let accepted = |redundancy, parts: &[Part], parity_bytes: Option<u64>| {
         let mut meta = TestMeta::of(5);
         let asset = meta.open(UploadBegin { redundancy, ..begin(1) });
         let sha256 = content_hash(1);
-        meta.run(Command::UploadReceived { upload: upload_id(1), ballot: Ballot(1), sha256, bytes: 20 });
+        meta.run(Command::UploadReceived {
+            upload: upload_id(1),
+            ballot: Ballot(1),
+            sha256,
+            bytes: 20,
+        });
         for part in parts {
             assert_eq!(code(&meta.run(put(asset, Ballot(1), part))), None);
         }
@@ -157,7 +200,10 @@ fn track_with_wrong_parity_is_rejected() {
         code(&meta.run(stored)).is_none()
     };
     assert!(accepted(Redundancy::Erasure, &good, None));
-    assert!(!accepted(Redundancy::Erasure, &good, Some(0)), "parity is counted: 2 of 4 bytes and 2 of 3, twice");
+    assert!(
+        !accepted(Redundancy::Erasure, &good, Some(0)),
+        "parity is counted: 2 of 4 bytes and 2 of 3, twice"
+    );
     assert!(accepted(Redundancy::Erasure, &good, Some(28)));
     assert!(!accepted(Redundancy::Replicate(3), &good, None), "copies have no parity");
     assert!(accepted(Redundancy::Replicate(3), &[plain(0), plain(1)], None));
@@ -172,7 +218,10 @@ fn track_with_wrong_parity_is_rejected() {
     assert!(!broken(&|part| part.parity.push(part.parity[1].clone())));
     assert!(!broken(&|part| part.parity.swap(0, 1)));
     assert!(!broken(&|part| part.parity.iter_mut().for_each(|stripe| stripe.stripe += 1)), "a gap");
-    assert!(!broken(&|part| part.parity.iter_mut().for_each(|stripe| stripe.stripe -= 2)), "counted anew");
+    assert!(
+        !broken(&|part| part.parity.iter_mut().for_each(|stripe| stripe.stripe -= 2)),
+        "counted anew"
+    );
     assert!(!broken(&|part| part.parity[0].chunks.truncate(1)));
     assert!(!broken(&|part| part.parity[0].chunks[1].bytes = 3), "shorter than the longest");
 }
@@ -184,7 +233,11 @@ fn asset_placed_raises_epoch_and_clears_misplaced() {
     assert_eq!(code(&meta.run(placed(asset, 1, 2))), Some(ErrorCode::Conflict), "it is open");
     meta.store_original(1, asset, Ballot(1), 1);
     meta.run(put(asset, Ballot(1), &part_missing(1, &[handed_off(2, 5)])));
-    assert_eq!(code(&meta.run(placed(asset, 1, 2))), Some(ErrorCode::Conflict), "it is still written");
+    assert_eq!(
+        code(&meta.run(placed(asset, 1, 2))),
+        Some(ErrorCode::Conflict),
+        "it is still written"
+    );
     let tracks = vec![track_of("v0", Ballot(1), &[part_missing(1, &[handed_off(2, 5)])], 1)];
     assert_eq!(code(&meta.run(commit(1, tracks, Ballot(1)))), None);
     meta.housekeep(10);
@@ -197,7 +250,11 @@ fn asset_placed_raises_epoch_and_clears_misplaced() {
     for (version, epoch, why) in
         [(2, 3, "of no current version"), (1, 1, "older"), (1, 6, "no layout"), (1, 4, "less room")]
     {
-        assert_eq!(code(&meta.run(placed(asset, version, epoch))), Some(ErrorCode::Conflict), "{why}");
+        assert_eq!(
+            code(&meta.run(placed(asset, version, epoch))),
+            Some(ErrorCode::Conflict),
+            "{why}"
+        );
     }
     assert_eq!(meta.tables, before);
     assert_eq!(meta.view().epochs_in_use(), Ok(vec![(Epoch(2), 1)]));
@@ -212,14 +269,22 @@ fn asset_placed_raises_epoch_and_clears_misplaced() {
     let before = meta.tables.clone();
     assert_eq!(meta.run(placed(asset, 1, 3)), Response::Done, "a repeat");
     assert_eq!(meta.tables, before);
-    let kinds: Vec<_> = meta.view().events(0, 100).expect("readable").into_iter().map(|event| event.kind).collect();
-    assert_eq!(kinds.iter().filter(|kind| **kind == EventKind::AssetFullyPlaced { asset }).count(), 1);
+    let kinds: Vec<_> =
+        meta.view().events(0, 100).expect("readable").into_iter().map(|event| event.kind).collect();
+    assert_eq!(
+        kinds.iter().filter(|kind| **kind == EventKind::AssetFullyPlaced { asset }).count(),
+        1
+    );
 
     let other = meta.open(begin(2));
     assert_eq!(meta.run(placed(asset, 1, 5)), Response::Done);
     meta.set_layout(&[2, 3, 5]);
     assert_eq!(meta.run(placed(asset, 1, 6)), Response::Done);
-    assert_eq!(code(&meta.run(placed(asset, 1, 5))), Some(ErrorCode::Conflict), "older, though {other} needs it");
+    assert_eq!(
+        code(&meta.run(placed(asset, 1, 5))),
+        Some(ErrorCode::Conflict),
+        "older, though {other} needs it"
+    );
     meta.run(Command::VideoPurge { video: video_id(1) });
     assert_eq!(code(&meta.run(placed(asset, 1, 6))), Some(ErrorCode::Conflict), "it is dead");
 }
@@ -232,7 +297,8 @@ fn asset_shrinks_only_after_operator_removed_nodes() {
     assert_eq!(code(&meta.run(placed(asset, 1, 3))), Some(ErrorCode::Conflict), "n3 may come back");
     let leaving = |ids: &[u64], desired_state| {
         let mut next = layout(Epoch(4), &[NodeId(1), NodeId(2)], SLOTS);
-        let node = |&id: &u64| LayoutNode { id: NodeId(id), desired_state, ..next.nodes[0].clone() };
+        let node =
+            |&id: &u64| LayoutNode { id: NodeId(id), desired_state, ..next.nodes[0].clone() };
         let more: Vec<_> = ids.iter().map(node).collect();
         next.nodes.extend(more);
         next
@@ -264,12 +330,20 @@ fn erasure_coded_asset_keeps_enough_members_to_read() {
     let writes = txn.into_writes();
     meta.tables.write(writes);
     let mut next = layout(epoch.next(), &[NodeId(1), NodeId(2)], SLOTS);
-    let node = |id| LayoutNode { id: NodeId(id), desired_state: DesiredState::Out, ..next.nodes[0].clone() };
+    let node = |id| LayoutNode {
+        id: NodeId(id),
+        desired_state: DesiredState::Out,
+        ..next.nodes[0].clone()
+    };
     let leaving: Vec<_> = [3, 4, 5].map(node).into();
     next.nodes.extend(leaving);
     assert_eq!(meta.run(Command::LayoutSet { layout: next }), Response::Done);
     let placed = Command::AssetPlaced { asset, version: FIRST, epoch: epoch.next(), term };
-    assert_eq!(code(&meta.run(placed)), Some(ErrorCode::Conflict), "even if an operator drained the others");
+    assert_eq!(
+        code(&meta.run(placed)),
+        Some(ErrorCode::Conflict),
+        "even if an operator drained the others"
+    );
 }
 
 #[test]
@@ -298,15 +372,20 @@ fn epoch_with_a_removed_node_cannot_place_assets() {
 fn damage_is_recorded_once_and_cleared() {
     let mut meta = TestMeta::new();
     let asset = meta.upload(1, 1);
-    let damaged =
-        |version, damaged| Command::AssetDamaged { asset, version, damaged, term: LeaderTerm::new(0, NodeId(0)) };
+    let damaged = |version, damaged| Command::AssetDamaged {
+        asset,
+        version,
+        damaged,
+        term: LeaderTerm::new(0, NodeId(0)),
+    };
     assert_eq!(code(&meta.run(damaged(Version(2), true))), Some(ErrorCode::Conflict));
     for damaged_now in [true, true, false] {
         assert_eq!(meta.run(damaged(FIRST, damaged_now)), Response::Done);
         assert_eq!(meta.asset(asset).damaged, damaged_now);
     }
     let events = meta.view().events(0, 100).expect("readable");
-    let recorded = events.iter().filter(|event| matches!(event.kind, EventKind::AssetDamaged { .. })).count();
+    let recorded =
+        events.iter().filter(|event| matches!(event.kind, EventKind::AssetDamaged { .. })).count();
     assert_eq!(recorded, 2);
 }
 

@@ -3,8 +3,8 @@
 use crate::catalog::Catalog;
 use crate::meta::apply::apply;
 use crate::meta::table::{
-    ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role, SettingName, SourceInfo,
-    TrackOptions,
+    ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role, SettingName,
+    SourceInfo, TrackOptions,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,31 +16,111 @@ use super::{invariant, leader, node_goals, *};
 /// A random command. Ranges are small, so that uploads collide; most of the ids exist, some do not.
 #[derive(Clone, Debug)]
 enum Act {
-    Begin { n: u8, on_duplicate: OnDuplicate, keep_original: bool, offered: Option<u8>, redundancy: Redundancy },
-    Received { n: u8, content: u8, behind: u64 },
-    Part { n: u8, name: &'static str, no: u32, content: u8, behind: u64 },
-    Stored { n: u8, content: u8, behind: u64 },
-    Commit { n: u8, content: u8, parts: u32, behind: u64, failure: bool },
-    Take { n: u8 },
-    Renew { n: u8, behind: u64 },
-    Fail { n: u8, behind: u64 },
-    Abort { n: u8 },
-    Trash { n: u8 },
-    Restore { n: u8 },
-    Purge { n: u8 },
-    Edit { n: u8, title: u8, expected: Option<u64> },
-    Tick { term: u64, elapsed_ms: u64 },
-    Housekeep { limit: u32 },
-    Client { n: u8, open: bool },
-    Short { name: SettingName },
-    Directories { keys: Vec<u8> },
-    Whole { n: u8, content: u8 },
-    Join { key: u8 },
-    Choose { node: u64, zone: Option<u8>, weight_milli: Option<u32> },
-    Layout { nodes: Vec<u64>, behind: u64 },
-    Remove { node: u64, layout: Option<Vec<u64>>, lost: bool },
-    DesiredState { node: u64, state: DesiredState },
-    Roles { node: u64, roles: BTreeSet<Role> },
+    Begin {
+        n: u8,
+        on_duplicate: OnDuplicate,
+        keep_original: bool,
+        offered: Option<u8>,
+        redundancy: Redundancy,
+    },
+    Received {
+        n: u8,
+        content: u8,
+        behind: u64,
+    },
+    Part {
+        n: u8,
+        name: &'static str,
+        no: u32,
+        content: u8,
+        behind: u64,
+    },
+    Stored {
+        n: u8,
+        content: u8,
+        behind: u64,
+    },
+    Commit {
+        n: u8,
+        content: u8,
+        parts: u32,
+        behind: u64,
+        failure: bool,
+    },
+    Take {
+        n: u8,
+    },
+    Renew {
+        n: u8,
+        behind: u64,
+    },
+    Fail {
+        n: u8,
+        behind: u64,
+    },
+    Abort {
+        n: u8,
+    },
+    Trash {
+        n: u8,
+    },
+    Restore {
+        n: u8,
+    },
+    Purge {
+        n: u8,
+    },
+    Edit {
+        n: u8,
+        title: u8,
+        expected: Option<u64>,
+    },
+    Tick {
+        term: u64,
+        elapsed_ms: u64,
+    },
+    Housekeep {
+        limit: u32,
+    },
+    Client {
+        n: u8,
+        open: bool,
+    },
+    Short {
+        name: SettingName,
+    },
+    Directories {
+        keys: Vec<u8>,
+    },
+    Whole {
+        n: u8,
+        content: u8,
+    },
+    Join {
+        key: u8,
+    },
+    Choose {
+        node: u64,
+        zone: Option<u8>,
+        weight_milli: Option<u32>,
+    },
+    Layout {
+        nodes: Vec<u64>,
+        behind: u64,
+    },
+    Remove {
+        node: u64,
+        layout: Option<Vec<u64>>,
+        lost: bool,
+    },
+    DesiredState {
+        node: u64,
+        state: DesiredState,
+    },
+    Roles {
+        node: u64,
+        roles: BTreeSet<Role>,
+    },
     Leader(leader::LeaderAct),
     Track(tracks::TrackAct),
 }
@@ -53,9 +133,16 @@ fn act() -> impl Strategy<Value = Act> {
     let n = || 1..=UPLOADS;
     let content = || 1u8..=2;
     let behind = || prop_oneof![8 => Just(0u64), 2 => Just(1), 1 => Just(u64::MAX)];
-    let on_duplicate = prop_oneof![Just(OnDuplicate::Skip), Just(OnDuplicate::New), Just(OnDuplicate::Error)];
+    let on_duplicate =
+        prop_oneof![Just(OnDuplicate::Skip), Just(OnDuplicate::New), Just(OnDuplicate::Error)];
     let name = prop_oneof![Just(ORIGINAL_TRACK), Just("v0")];
-    let redundancy = || prop_oneof![Just(Redundancy::Auto), Just(Redundancy::Replicate(2)), Just(Redundancy::Erasure)];
+    let redundancy = || {
+        prop_oneof![
+            Just(Redundancy::Auto),
+            Just(Redundancy::Replicate(2)),
+            Just(Redundancy::Erasure)
+        ]
+    };
     let node = || 1..=NODES;
     let nodes = || {
         prop_oneof![
@@ -115,7 +202,9 @@ fn act_among_tracks() -> impl Strategy<Value = Act> {
 /// The commands of an act in this state.
 fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
     let upload = |n: u8| view.upload(upload_id(n)).expect("readable");
-    let ballot = |n: u8, behind: u64| Ballot(upload(n).map_or(1, |upload| upload.ballot.0).wrapping_sub(behind));
+    let ballot = |n: u8, behind: u64| {
+        Ballot(upload(n).map_or(1, |upload| upload.ballot.0).wrapping_sub(behind))
+    };
     let asset = |n: u8| upload(n).map_or(AssetId(1), |upload| upload.asset);
     let one = match act.clone() {
         Act::Begin { n, on_duplicate, keep_original, offered, redundancy } => {
@@ -143,7 +232,9 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::Commit { upload: upload_id(n), ballot, tracks, source, failure }
         }
         Act::Take { n } => Command::UploadTakeOver { upload: upload_id(n), node: NodeId(1) },
-        Act::Renew { n, behind } => Command::LeaseRenew { upload: upload_id(n), ballot: ballot(n, behind) },
+        Act::Renew { n, behind } => {
+            Command::LeaseRenew { upload: upload_id(n), ballot: ballot(n, behind) }
+        }
         Act::Fail { n, behind } => {
             let (code, reason) = ("VS-E0102".to_owned(), "no video".to_owned());
             Command::UploadFail { upload: upload_id(n), ballot: ballot(n, behind), code, reason }
@@ -160,10 +251,16 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             tags_set: BTreeMap::new(),
             tags_unset: BTreeSet::new(),
         },
-        Act::Tick { term, elapsed_ms } => Command::Tick { term: LeaderTerm::new(term, NodeId(1)), elapsed_ms },
+        Act::Tick { term, elapsed_ms } => {
+            Command::Tick { term: LeaderTerm::new(term, NodeId(1)), elapsed_ms }
+        }
         Act::Housekeep { limit } => Command::Housekeep { limit },
-        Act::Client { n, open: true } => Command::ClientOpen { client: ClientId(Uuid::from_u128(n.into())) },
-        Act::Client { n, open: false } => Command::ClientClose { client: ClientId(Uuid::from_u128(n.into())) },
+        Act::Client { n, open: true } => {
+            Command::ClientOpen { client: ClientId(Uuid::from_u128(n.into())) }
+        }
+        Act::Client { n, open: false } => {
+            Command::ClientClose { client: ClientId(Uuid::from_u128(n.into())) }
+        }
         Act::Short { name } => Command::SettingSet { name, value: name.range().0 },
         Act::Directories { keys } => {
             let dir = |key| DirSpec {
@@ -176,18 +273,26 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::NodeUpdate { node: NodeId(1), spec, dirs: keys.into_iter().map(dir).collect() }
         }
         Act::Join { key } => join(key),
-        Act::Choose { node, zone, weight_milli } => {
-            Command::NodeSet { node: NodeId(node), zone: zone.map(|zone| zone.to_string()), weight_milli }
+        Act::Choose { node, zone, weight_milli } => Command::NodeSet {
+            node: NodeId(node),
+            zone: zone.map(|zone| zone.to_string()),
+            weight_milli,
+        },
+        Act::Layout { nodes, behind } => {
+            Command::LayoutSet { layout: layout_of(view, &nodes, behind) }
         }
-        Act::Layout { nodes, behind } => Command::LayoutSet { layout: layout_of(view, &nodes, behind) },
         Act::Remove { node, layout, lost } => {
             let layout = layout.map(|nodes| layout_of(view, &nodes, 0));
             Command::NodeRemove { node: NodeId(node), layout, lost, job: None }
         }
-        Act::DesiredState { node, state } => Command::NodeSetDesiredState { node: NodeId(node), desired_state: state },
-        Act::Roles { node, roles } => {
-            Command::NodeUpdate { node: NodeId(node), spec: NodeSpec { roles, ..spec() }, dirs: vec![] }
+        Act::DesiredState { node, state } => {
+            Command::NodeSetDesiredState { node: NodeId(node), desired_state: state }
         }
+        Act::Roles { node, roles } => Command::NodeUpdate {
+            node: NodeId(node),
+            spec: NodeSpec { roles, ..spec() },
+            dirs: vec![],
+        },
         Act::Whole { n, content } => return whole_upload(view, n, content, asset(n), ballot(n, 0)),
         Act::Leader(act) => return leader::commands(view, &act),
         Act::Track(act) => return tracks::commands(view, &act),
@@ -203,7 +308,8 @@ pub(crate) fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, conte
     part = coded(part, asset.scheme, no.into());
     let Some(layout) = view.layout(asset.placement_epoch).expect("readable") else { return part };
     let group = part.groups(asset.id, asset.scheme).next().expect("one chunk");
-    let places: Vec<_> = group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
+    let places: Vec<_> =
+        group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
     let mut nodes = layout.nodes.iter().map(|node| node.id);
     let free = nodes.find(|id| places.iter().all(|(node, _)| node != id));
     let misplaced = |(location, chunk), handoff| MisplacedReplica { chunk, location, handoff };
@@ -215,14 +321,27 @@ pub(crate) fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, conte
     part
 }
 
-fn track_written(view: View<'_>, asset: AssetId, name: &str, ballot: Ballot, parts: u32, content: u8) -> Track {
+fn track_written(
+    view: View<'_>,
+    asset: AssetId,
+    name: &str,
+    ballot: Ballot,
+    parts: u32,
+    content: u8,
+) -> Track {
     let parts: Vec<_> = (0..parts).map(|no| written(view, asset, name, no, content)).collect();
     track_of(name, ballot, &parts, content)
 }
 
 fn stored(view: View<'_>, n: u8, asset: AssetId, ballot: Ballot, content: u8) -> Command {
     let track = Box::new(track_written(view, asset, ORIGINAL_TRACK, ballot, 2, content));
-    Command::OriginalStored { upload: upload_id(n), ballot, source: SourceInfo::default(), track, sidecars: Vec::new() }
+    Command::OriginalStored {
+        upload: upload_id(n),
+        ballot,
+        source: SourceInfo::default(),
+        track,
+        sidecars: Vec::new(),
+    }
 }
 
 fn layout_of(view: View<'_>, nodes: &[u64], behind: u64) -> Layout {
@@ -232,7 +351,13 @@ fn layout_of(view: View<'_>, nodes: &[u64], behind: u64) -> Layout {
 }
 
 /// The commands that complete an upload.
-fn whole_upload(view: View<'_>, n: u8, content: u8, asset: AssetId, ballot: Ballot) -> Vec<Command> {
+fn whole_upload(
+    view: View<'_>,
+    n: u8,
+    content: u8,
+    asset: AssetId,
+    ballot: Ballot,
+) -> Vec<Command> {
     let sha256 = content_hash(content);
     vec![
         Command::UploadReceived { upload: upload_id(n), ballot, sha256, bytes: ORIGINAL_BYTES },
@@ -246,7 +371,8 @@ fn whole_upload(view: View<'_>, n: u8, content: u8, asset: AssetId, ballot: Ball
 
 /// The ballot of a command, and the highest one of its asset.
 fn ballots(view: View<'_>, command: &Command) -> Option<(Ballot, Ballot)> {
-    let of_upload = |upload: &UploadId| view.upload(*upload).expect("readable").map(|upload| upload.ballot);
+    let of_upload =
+        |upload: &UploadId| view.upload(*upload).expect("readable").map(|upload| upload.ballot);
     match command {
         Command::UploadReceived { upload, ballot, .. }
         | Command::LeaseRenew { upload, ballot }
@@ -266,8 +392,10 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     let ballots = ballots(meta.view(), command);
     let now = meta.view().cluster_time().expect("readable");
     let fates = invariant::fates(&meta.tables, 100);
-    let (playback, node_jobs) =
-        (leader::playback_fingerprint(&meta.tables), node_goals::node_job_snapshot(&meta.tables, command));
+    let (playback, node_jobs) = (
+        leader::playback_fingerprint(&meta.tables),
+        node_goals::node_job_snapshot(&meta.tables, command),
+    );
     let response = meta.run(command.clone());
     if matches!(response, Response::Rejected(_)) {
         assert_eq!(meta.tables, before, "a rejection changes nothing: {command:?}");
@@ -279,7 +407,10 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     }
     assert!(meta.view().cluster_time().expect("readable") >= now, "time never runs back");
     let after = invariant::fates(&meta.tables, 100);
-    assert!(fates.iter().zip(&after).all(|(was, is)| was <= is), "assets only go forward: {command:?}");
+    assert!(
+        fates.iter().zip(&after).all(|(was, is)| was <= is),
+        "assets only go forward: {command:?}"
+    );
     playback.assert_preserved(&leader::playback_fingerprint(&meta.tables), command);
     let dirs = meta.view().all_dirs().expect("readable");
     known_dirs.extend(dirs.iter().map(|dir| dir.id));
@@ -293,7 +424,12 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
 }
 
 /// `log` is what the replica lacks of `meta`.
-fn run_and_replay(meta: &mut TestMeta, mut replica: MemKvStore, mut log: Vec<Command>, acts: &[Act]) {
+fn run_and_replay(
+    meta: &mut TestMeta,
+    mut replica: MemKvStore,
+    mut log: Vec<Command>,
+    acts: &[Act],
+) {
     let first = meta.index + 1 - log.len() as u64;
     let mut known_dirs = BTreeSet::new();
     for act in acts {
@@ -309,7 +445,8 @@ fn run_and_replay(meta: &mut TestMeta, mut replica: MemKvStore, mut log: Vec<Com
     let mut txn = Txn::new(&replica);
     for (index, command) in (first..).zip(log) {
         let entry = CommandEntry { wall_ms: 1_000 * (index - 1), client: None, command };
-        let decoded: CommandEntry = vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("it was encoded");
+        let decoded: CommandEntry =
+            vs_core::codec::decode(&vs_core::codec::encode(&entry)).expect("it was encoded");
         apply(&mut txn, index, &decoded).expect("memory can be read");
     }
     let writes = txn.into_writes();
@@ -326,13 +463,19 @@ fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
     for act in acts {
         let before = meta.tables.clone();
         commands(meta.view(), act).into_iter().for_each(|command| drop(meta.run(command)));
-        let keys: BTreeSet<_> = before.iter().chain(meta.tables.iter()).map(|(key, _)| key).collect();
-        for key in keys.into_iter().filter(|key| Catalog::depends_on(key) && before.get(key) != meta.tables.get(key)) {
+        let keys: BTreeSet<_> =
+            before.iter().chain(meta.tables.iter()).map(|(key, _)| key).collect();
+        for key in keys
+            .into_iter()
+            .filter(|key| Catalog::depends_on(key) && before.get(key) != meta.tables.get(key))
+        {
             catalog.update(key, &meta.view(), &layouts).expect("readable");
         }
         assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
         let newest = meta.view().newest_videos(None, 999).expect("readable");
-        assert!(catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id)));
+        assert!(
+            catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id))
+        );
     }
     invariant::check(&meta.tables);
 }

@@ -1,9 +1,9 @@
 //! Uploads, videos, client sessions, directories and settings, by example.
 
 use crate::meta::table::{
-    AssetIdState, ClientId, DirSpec, DirState, EVENTS_MAX, EventKind, IngestStatus, LeaderTerm, NodeRecord,
-    OnDuplicate, Reason, Redundancy, Rejection, Response, SettingName, SourceInfo, TrackOptions, UploadEnd,
-    UploadPhase, VideoRecord,
+    AssetIdState, ClientId, DirSpec, DirState, EVENTS_MAX, EventKind, IngestStatus, LeaderTerm,
+    NodeRecord, OnDuplicate, Reason, Redundancy, Rejection, Response, SettingName, SourceInfo,
+    TrackOptions, UploadEnd, UploadPhase, VideoRecord,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,7 +44,10 @@ fn commands_need_bootstrap_and_bootstrap_is_idempotent() {
     let view = meta.view();
     assert_eq!(view.current_epoch(), Ok(Some(Epoch(1))));
     let layouts = view.layouts_since(Epoch(1), 9).expect("readable");
-    assert_eq!(layouts.first().map(|layout| layout.nodes_for(&Hash::of(b"x"), 3)), Some(vec![NodeId(1)]));
+    assert_eq!(
+        layouts.first().map(|layout| layout.nodes_for(&Hash::of(b"x"), 3)),
+        Some(vec![NodeId(1)])
+    );
     assert_eq!(layouts.len(), 1);
 }
 
@@ -56,14 +59,24 @@ fn video_is_listed_with_original_and_ready_with_tracks() {
     assert_eq!(fate(&meta, asset), AssetIdState::Open);
     assert_eq!(video(&meta, 1), None);
     meta.store_original(1, asset, Ballot(1), 1);
-    assert_eq!((fate(&meta, asset), status(&meta, asset)), (AssetIdState::Live, IngestStatus::Processing));
+    assert_eq!(
+        (fate(&meta, asset), status(&meta, asset)),
+        (AssetIdState::Live, IngestStatus::Processing)
+    );
     let listed = meta.commit(1, asset, Ballot(1), 1);
     assert_eq!(listed, Response::Listed { video: video_id(1), asset });
     assert_eq!(status(&meta, asset), IngestStatus::Ready);
-    assert_eq!(meta.run(commit(1, vec![track("v0", Ballot(1), 1, 1)], Ballot(1))), listed, "a retry is answered alike");
+    assert_eq!(
+        meta.run(commit(1, vec![track("v0", Ballot(1), 1, 1)], Ballot(1))),
+        listed,
+        "a retry is answered alike"
+    );
     let head = meta.view().head(asset).expect("readable").expect("live");
     assert_eq!((head.scheme, head.placement_epoch), (Scheme::Replicate(3), Epoch(1)));
-    assert_eq!(head.tracks.iter().map(|track| track.name.as_str()).collect::<Vec<_>>(), [ORIGINAL_TRACK, "v0"]);
+    assert_eq!(
+        head.tracks.iter().map(|track| track.name.as_str()).collect::<Vec<_>>(),
+        [ORIGINAL_TRACK, "v0"]
+    );
     assert_eq!(phase(&meta, 1), UploadPhase::Ended(UploadEnd::Ready));
 }
 
@@ -83,8 +96,14 @@ fn tracks_not_matching_their_parts_are_rejected() {
     for bad in [missing_part, other_part, wrong_bytes, wrong_chunks, own_ballot, bad_name] {
         assert!(code(&meta.run(commit(1, vec![bad.clone()], Ballot(1)))).is_some(), "{bad:?}");
     }
-    assert!(code(&meta.run(commit(1, vec![], Ballot(1)))).is_some(), "neither tracks nor a failure");
-    assert!(code(&meta.run(commit(1, vec![good.clone(), good.clone()], Ballot(1)))).is_some(), "one name twice");
+    assert!(
+        code(&meta.run(commit(1, vec![], Ballot(1)))).is_some(),
+        "neither tracks nor a failure"
+    );
+    assert!(
+        code(&meta.run(commit(1, vec![good.clone(), good.clone()], Ballot(1)))).is_some(),
+        "one name twice"
+    );
     assert_eq!(status(&meta, asset), IngestStatus::Processing);
     assert_eq!(code(&meta.run(commit(1, vec![good], Ballot(1)))), None);
 }
@@ -96,12 +115,22 @@ fn a_part_is_written_once() {
     let first = meta.run(put(asset, Ballot(1), &part("v0", 0, 1)));
     assert!(matches!(first, Response::Part { .. }));
     assert_eq!(meta.run(put(asset, Ballot(1), &part("v0", 0, 1))), first);
-    assert_eq!(code(&meta.run(put(asset, Ballot(1), &part("v0", 0, 2)))), Some(ErrorCode::Conflict));
-    let garbage = Command::PartPut { asset, version: Version(1), ballot: Ballot(1), part: vec![1, 2, 3] };
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(1), &part("v0", 0, 2)))),
+        Some(ErrorCode::Conflict)
+    );
+    let garbage =
+        Command::PartPut { asset, version: Version(1), ballot: Ballot(1), part: vec![1, 2, 3] };
     assert_eq!(code(&meta.run(garbage)), Some(ErrorCode::Invalid));
-    assert_eq!(meta.view().misplaced_replicas(asset, None, 9).map(|misplaced| misplaced.len()), Ok(1));
+    assert_eq!(
+        meta.view().misplaced_replicas(asset, None, 9).map(|misplaced| misplaced.len()),
+        Ok(1)
+    );
     meta.run(Command::UploadAbort { upload: upload_id(1) });
-    assert_eq!(code(&meta.run(put(asset, Ballot(1), &part("v0", 1, 1)))), Some(ErrorCode::Conflict));
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(1), &part("v0", 1, 1)))),
+        Some(ErrorCode::Conflict)
+    );
 }
 
 #[test]
@@ -118,14 +147,27 @@ fn replaced_writer_is_fenced() {
         put(asset, old, &part("v0", 1, 1)),
         commit(1, vec![track("v0", old, 1, 1)], old),
         Command::LeaseRenew { upload: upload_id(1), ballot: old },
-        Command::UploadFail { upload: upload_id(1), ballot: old, code: "VS-E0102".to_owned(), reason: String::new() },
+        Command::UploadFail {
+            upload: upload_id(1),
+            ballot: old,
+            code: "VS-E0102".to_owned(),
+            reason: String::new(),
+        },
     ] {
         assert_eq!(code(&meta.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
     }
-    assert_eq!(code(&meta.run(put(asset, Ballot(3), &part("v0", 1, 1)))), Some(ErrorCode::Invalid), "never granted");
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(3), &part("v0", 1, 1)))),
+        Some(ErrorCode::Invalid),
+        "never granted"
+    );
     assert_eq!(meta.tables, before);
     let earlier_parts = commit(1, vec![track("v0", old, 1, 1)], Ballot(2));
-    assert_eq!(code(&meta.run(earlier_parts)), None, "the new writer may name parts of an earlier one");
+    assert_eq!(
+        code(&meta.run(earlier_parts)),
+        None,
+        "the new writer may name parts of an earlier one"
+    );
 }
 
 #[test]
@@ -155,7 +197,10 @@ fn a_stored_original_survives_abort_and_expiry_and_can_be_committed_without_trac
     let mut meta = TestMeta::new();
     let asset = meta.open(begin(1));
     meta.store_original(1, asset, Ballot(1), 1);
-    assert_eq!(code(&meta.run(Command::UploadAbort { upload: upload_id(1) })), Some(ErrorCode::Conflict));
+    assert_eq!(
+        code(&meta.run(Command::UploadAbort { upload: upload_id(1) })),
+        Some(ErrorCode::Conflict)
+    );
     meta.advance_ms(2 * SettingName::UploadExpiry.default_value());
     meta.housekeep(3);
     assert_eq!(fate(&meta, asset), AssetIdState::Live);
@@ -187,7 +232,10 @@ fn failed_upload_leaves_only_its_reason() {
     let again = meta.run(Command::UploadBegin(Box::new(begin(1))));
     assert_eq!(
         again,
-        Response::UploadFailed(Rejection::new(ErrorCode::MediaRejected, Reason::Text("not a video".to_owned())))
+        Response::UploadFailed(Rejection::new(
+            ErrorCode::MediaRejected,
+            Reason::Text("not a video".to_owned())
+        ))
     );
 
     let silent = meta.open(begin(2));
@@ -238,8 +286,12 @@ fn concurrent_duplicate_uploads_become_one_video() {
     let mut meta = TestMeta::new();
     let (a, b) = (meta.open(begin(1)), meta.open(begin(2)));
     for n in 1..=2 {
-        let received =
-            Command::UploadReceived { upload: upload_id(n), ballot: Ballot(1), sha256: content_hash(1), bytes: 20 };
+        let received = Command::UploadReceived {
+            upload: upload_id(n),
+            ballot: Ballot(1),
+            sha256: content_hash(1),
+            bytes: 20,
+        };
         assert_eq!(meta.run(received), Response::Done);
     }
     for asset in [a, b] {
@@ -247,7 +299,10 @@ fn concurrent_duplicate_uploads_become_one_video() {
             meta.run(put(asset, Ballot(1), &part(ORIGINAL_TRACK, no, 1)));
         }
     }
-    assert_eq!(meta.run(original_stored(1, Ballot(1), 1)), Response::Listed { video: video_id(1), asset: a });
+    assert_eq!(
+        meta.run(original_stored(1, Ballot(1), 1)),
+        Response::Listed { video: video_id(1), asset: a }
+    );
     let lost = Response::Duplicate { video: video_id(1), asset: a, restored: false };
     assert_eq!(
         [meta.run(original_stored(2, Ballot(1), 1)), meta.run(original_stored(2, Ballot(1), 1))],
@@ -277,11 +332,17 @@ fn on_duplicate_new_and_error() {
     let second = meta.open(UploadBegin { on_duplicate: OnDuplicate::New, ..begin(2) });
     let answer = meta.store_original(2, second, Ballot(1), 1);
     assert_eq!(answer, Response::Duplicate { video: video_id(2), asset: first, restored: false });
-    assert_eq!((fate(&meta, second), video(&meta, 2).map(|video| video.asset)), (AssetIdState::Dead, Some(first)));
+    assert_eq!(
+        (fate(&meta, second), video(&meta, 2).map(|video| video.asset)),
+        (AssetIdState::Dead, Some(first))
+    );
 
     let third = meta.open(UploadBegin { on_duplicate: OnDuplicate::Error, ..begin(3) });
     let answer = meta.store_original(3, third, Ballot(1), 1);
-    assert_eq!((code(&answer), fate(&meta, third)), (Some(ErrorCode::Conflict), AssetIdState::Dead));
+    assert_eq!(
+        (code(&answer), fate(&meta, third)),
+        (Some(ErrorCode::Conflict), AssetIdState::Dead)
+    );
     assert!(matches!(phase(&meta, 3), UploadPhase::Ended(UploadEnd::Failed { .. })));
 
     meta.run(Command::VideoPurge { video: video_id(1) });
@@ -318,12 +379,19 @@ fn upload_without_original_is_listed_with_its_tracks() {
     let mut meta = TestMeta::new();
     let options = TrackOptions { renditions: vec![], keep_original: false };
     let asset = meta.open(UploadBegin { options, ..begin(1) });
-    let received =
-        Command::UploadReceived { upload: upload_id(1), ballot: Ballot(1), sha256: content_hash(1), bytes: 20 };
+    let received = Command::UploadReceived {
+        upload: upload_id(1),
+        ballot: Ballot(1),
+        sha256: content_hash(1),
+        bytes: 20,
+    };
     assert_eq!([meta.run(received.clone()), meta.run(received)], [Response::Done, Response::Done]);
     assert_eq!(code(&meta.run(original_stored(1, Ballot(1), 1))), Some(ErrorCode::Conflict));
     meta.run(put(asset, Ballot(1), &part("v0", 0, 1)));
-    assert_eq!(code(&meta.run(commit(1, vec![track("v0", Ballot(1), 1, 1)], Ballot(1)))), Some(ErrorCode::Conflict));
+    assert_eq!(
+        code(&meta.run(commit(1, vec![track("v0", Ballot(1), 1, 1)], Ballot(1)))),
+        Some(ErrorCode::Conflict)
+    );
     let nothing = Command::Commit {
         upload: upload_id(1),
         ballot: Ballot(1),
@@ -340,7 +408,10 @@ fn upload_without_original_is_listed_with_its_tracks() {
         failure: None,
     };
     assert_eq!(meta.run(whole), Response::Listed { video: video_id(1), asset });
-    assert_eq!((fate(&meta, asset), status(&meta, asset)), (AssetIdState::Live, IngestStatus::Ready));
+    assert_eq!(
+        (fate(&meta, asset), status(&meta, asset)),
+        (AssetIdState::Live, IngestStatus::Ready)
+    );
 }
 
 #[test]
@@ -352,8 +423,9 @@ fn parts_of_losing_ballots_are_cleaned_up() {
     meta.run(Command::UploadTakeOver { upload: upload_id(1), node: NodeId(1) });
     meta.commit(1, asset, Ballot(2), 1);
     meta.housekeep(1);
-    let has =
-        |ballot, name, no| meta.view().part(asset, Version(1), Ballot(ballot), name, no).expect("readable").is_some();
+    let has = |ballot, name, no| {
+        meta.view().part(asset, Version(1), Ballot(ballot), name, no).expect("readable").is_some()
+    };
     assert!(has(1, ORIGINAL_TRACK, 0) && has(1, ORIGINAL_TRACK, 1) && has(2, "v0", 0));
     assert!(!has(1, "v0", 0));
 }
@@ -364,8 +436,14 @@ fn trashed_video_expires_after_trash_keep() {
     let asset = meta.upload(1, 1);
     meta.upload(2, 2);
     let trash = Command::VideoTrash { video: video_id(1) };
-    assert_eq!(meta.run(trash.clone()), Response::Video { video: video_id(1), revision: 2, changed: true });
-    assert_eq!(meta.run(trash.clone()), Response::Video { video: video_id(1), revision: 2, changed: false });
+    assert_eq!(
+        meta.run(trash.clone()),
+        Response::Video { video: video_id(1), revision: 2, changed: true }
+    );
+    assert_eq!(
+        meta.run(trash.clone()),
+        Response::Video { video: video_id(1), revision: 2, changed: false }
+    );
     meta.run(Command::VideoRestore { video: video_id(1) });
     meta.run(Command::SettingSet { name: SettingName::TrashKeep, value: 60_000 });
     meta.advance_ms(70_000);
@@ -379,7 +457,10 @@ fn trashed_video_expires_after_trash_keep() {
     meta.housekeep(10);
     assert_eq!((video(&meta, 1), fate(&meta, asset)), (None, AssetIdState::Dead));
     assert!(video(&meta, 2).is_some());
-    assert_eq!(code(&meta.run(Command::VideoRestore { video: video_id(1) })), Some(ErrorCode::NotFound));
+    assert_eq!(
+        code(&meta.run(Command::VideoRestore { video: video_id(1) })),
+        Some(ErrorCode::NotFound)
+    );
 }
 
 #[test]
@@ -389,7 +470,10 @@ fn a_purge_while_processing_ends_the_upload() {
     meta.store_original(1, asset, Ballot(1), 1);
     meta.run(Command::VideoPurge { video: video_id(1) });
     assert!(matches!(phase(&meta, 1), UploadPhase::Ended(UploadEnd::Failed { .. })));
-    assert_eq!(code(&meta.run(put(asset, Ballot(1), &part("v0", 0, 1)))), Some(ErrorCode::Conflict));
+    assert_eq!(
+        code(&meta.run(put(asset, Ballot(1), &part("v0", 0, 1)))),
+        Some(ErrorCode::Conflict)
+    );
     assert_eq!(code(&meta.commit(1, asset, Ballot(1), 1)), Some(ErrorCode::Conflict));
     assert_eq!(fate(&meta, asset), AssetIdState::Dead);
 }
@@ -430,14 +514,20 @@ fn videos_resolve_by_unique_id_prefix() {
     let resolved = |text: &str| meta.view().resolve(text).expect("readable");
     let whole = video_id(0x11).to_string();
     for text in [whole.as_str(), &whole.to_uppercase(), "111", "1111", "11111", "11111111-1"] {
-        assert!(matches!(resolved(text), VideoMatch::One(video) if video.id == video_id(0x11)), "{text}");
+        assert!(
+            matches!(resolved(text), VideoMatch::One(video) if video.id == video_id(0x11)),
+            "{text}"
+        );
     }
     for text in ["11", "1113", "", "Film", &format!("{whole}0")] {
         assert_eq!(resolved(text), VideoMatch::None, "{text}");
     }
     meta.run(edit(0x12, None, "1111", &[]));
     let resolved = meta.view().resolve("1111").expect("readable");
-    assert!(matches!(&resolved, VideoMatch::Ambiguous(both) if both.len() == 2), "a title and a prefix: {resolved:?}");
+    assert!(
+        matches!(&resolved, VideoMatch::Ambiguous(both) if both.len() == 2),
+        "a title and a prefix: {resolved:?}"
+    );
 }
 
 #[test]
@@ -456,7 +546,11 @@ fn a_retried_command_of_a_session_is_applied_once() {
     assert_eq!(video(&meta, 1).map(|video| video.title), Some("B".to_owned()));
     assert_eq!(meta.run(Command::ClientOpen { client }), Response::Client { seq: 1 });
     meta.apply_entry(entry(3, rename("C")));
-    assert_eq!(code(&meta.apply_entry(entry(2, rename("D")))), Some(ErrorCode::Conflict), "too old to be known");
+    assert_eq!(
+        code(&meta.apply_entry(entry(2, rename("D")))),
+        Some(ErrorCode::Conflict),
+        "too old to be known"
+    );
 
     meta.advance_ms(SettingName::ClientExpiry.default_value() - 1);
     meta.apply_entry(entry(4, rename("E")));
@@ -468,7 +562,10 @@ fn a_retried_command_of_a_session_is_applied_once() {
     assert_eq!(meta.apply_entry(entry(4, rename("E"))), Response::SessionExpired);
     meta.run(Command::ClientOpen { client });
     assert_eq!(meta.apply_entry(entry(1, Command::ClientClose { client })), Response::Done);
-    assert_eq!(meta.apply_entry(entry(1, Command::ClientClose { client })), Response::SessionExpired);
+    assert_eq!(
+        meta.apply_entry(entry(1, Command::ClientClose { client })),
+        Response::SessionExpired
+    );
 
     let greatest = meta.apply_entry(entry(u64::MAX, rename("F")));
     assert_eq!(code(&greatest), Some(ErrorCode::Invalid), "it would look closed");
@@ -477,7 +574,11 @@ fn a_retried_command_of_a_session_is_applied_once() {
     assert_eq!(meta.apply_entry(entry(1, rename("F"))), Response::SessionExpired);
     meta.advance_ms(SettingName::ClientExpiry.default_value());
     meta.housekeep(10);
-    assert_eq!(meta.run(Command::ClientOpen { client }), Response::Client { seq: 0 }, "removed after it expired");
+    assert_eq!(
+        meta.run(Command::ClientOpen { client }),
+        Response::Client { seq: 0 },
+        "removed after it expired"
+    );
 }
 
 #[test]
@@ -490,28 +591,44 @@ fn directory_with_failed_fsync_stays_read_only() {
         fault: fault.map(ToOwned::to_owned),
         fault_cleared: false,
     };
-    let mut update = |dirs| match meta.run(Command::NodeUpdate { node: NodeId(1), spec: spec.clone(), dirs }) {
-        Response::Node { dirs, .. } => {
-            let known = meta.view().dirs_of(NodeId(1)).expect("readable");
-            (dirs, known.into_iter().map(|dir| dir.state).collect::<Vec<_>>())
-        }
-        other => panic!("{other:?}"),
-    };
+    let mut update =
+        |dirs| match meta.run(Command::NodeUpdate { node: NodeId(1), spec: spec.clone(), dirs }) {
+            Response::Node { dirs, .. } => {
+                let known = meta.view().dirs_of(NodeId(1)).expect("readable");
+                (dirs, known.into_iter().map(|dir| dir.state).collect::<Vec<_>>())
+            }
+            other => panic!("{other:?}"),
+        };
     let broken = DirState::ReadOnly { reason: "fsync: I/O error".to_owned() };
     let one = update(vec![dir(2, None), dir(1, Some("fsync: I/O error"))]);
     assert_eq!(one, (vec![DirId(2), DirId(1)], vec![broken.clone(), DirState::Ok]));
-    assert_eq!(update(vec![dir(1, None)]), (vec![DirId(1)], vec![broken.clone(), DirState::Missing]));
+    assert_eq!(
+        update(vec![dir(1, None)]),
+        (vec![DirId(1)], vec![broken.clone(), DirState::Missing])
+    );
     assert_eq!(update(vec![dir(1, None), dir(2, None)]).1, [broken.clone(), DirState::Ok]);
-    assert_eq!(update(vec![dir(3, None)]), (vec![DirId(3)], vec![DirState::Missing, DirState::Missing, DirState::Ok]));
-    assert_eq!(update(vec![dir(1, None), dir(2, None)]).1[..2], [broken, DirState::Ok], "absence clears no fault");
+    assert_eq!(
+        update(vec![dir(3, None)]),
+        (vec![DirId(3)], vec![DirState::Missing, DirState::Missing, DirState::Ok])
+    );
+    assert_eq!(
+        update(vec![dir(1, None), dir(2, None)]).1[..2],
+        [broken, DirState::Ok],
+        "absence clears no fault"
+    );
     let cleared = DirSpec { fault_cleared: true, ..dir(1, None) };
     assert_eq!(update(vec![cleared.clone(), dir(2, None)]).1[..2], [DirState::Ok, DirState::Ok]);
     assert_eq!(update(vec![dir(1, None), dir(2, None)]).1[..2], [DirState::Ok, DirState::Ok]);
     let again = DirState::ReadOnly { reason: "again".to_owned() };
-    assert_eq!(update(vec![DirSpec { fault: Some("again".to_owned()), ..cleared }]).1[0], again, "a new fault");
+    assert_eq!(
+        update(vec![DirSpec { fault: Some("again".to_owned()), ..cleared }]).1[0],
+        again,
+        "a new fault"
+    );
     let unknown = Command::NodeUpdate { node: NodeId(9), spec: spec.clone(), dirs: vec![] };
     assert_eq!(code(&meta.run(unknown)), Some(ErrorCode::NotFound));
-    let twice = Command::NodeUpdate { node: NodeId(1), spec, dirs: vec![dir(1, None), dir(1, None)] };
+    let twice =
+        Command::NodeUpdate { node: NodeId(1), spec, dirs: vec![dir(1, None), dir(1, None)] };
     assert_eq!(code(&meta.run(twice)), Some(ErrorCode::Invalid));
 }
 
@@ -519,10 +636,17 @@ fn directory_with_failed_fsync_stays_read_only() {
 fn settings_have_ranges_and_return_to_their_default() {
     let mut meta = TestMeta::new();
     let name = SettingName::TrashKeep;
-    assert_eq!(meta.run(Command::SettingSet { name, value: 5_000 }), Response::Setting { value: 5_000 });
+    assert_eq!(
+        meta.run(Command::SettingSet { name, value: 5_000 }),
+        Response::Setting { value: 5_000 }
+    );
     assert_eq!(code(&meta.run(Command::SettingSet { name, value: 0 })), Some(ErrorCode::Invalid));
     assert_eq!(meta.view().setting(name), Ok(5_000));
-    assert!(meta.view().settings().expect("readable").contains(&SettingValue { name, value: 5_000, is_set: true }));
+    assert!(meta.view().settings().expect("readable").contains(&SettingValue {
+        name,
+        value: 5_000,
+        is_set: true
+    }));
     meta.run(Command::SettingReset { name });
     assert_eq!(meta.view().setting(name), Ok(name.default_value()));
 }
@@ -547,17 +671,27 @@ fn bad_uploads_are_refused() {
         assert!(code(&meta.run(Command::UploadBegin(Box::new(bad.clone())))).is_some(), "{bad:?}");
     }
     assert_eq!(meta.tables, before);
-    let asset = meta.open(UploadBegin { redundancy: Redundancy::Erasure, size: Some(5), ..begin(1) });
+    let asset =
+        meta.open(UploadBegin { redundancy: Redundancy::Erasure, size: Some(5), ..begin(1) });
     let record = meta.view().asset(asset).expect("readable").expect("known");
-    assert_eq!((record.scheme, record.redundancy), (Scheme::Replicate(3), Redundancy::Erasure), "deferred");
-    assert_eq!(code(&meta.store_original(1, asset, Ballot(1), 1)), Some(ErrorCode::Invalid), "not the announced size");
+    assert_eq!(
+        (record.scheme, record.redundancy),
+        (Scheme::Replicate(3), Redundancy::Erasure),
+        "deferred"
+    );
+    assert_eq!(
+        code(&meta.store_original(1, asset, Ballot(1), 1)),
+        Some(ErrorCode::Invalid),
+        "not the announced size"
+    );
 }
 
 #[test]
 fn events_are_recorded_and_trimmed() {
     let mut meta = TestMeta::new();
     meta.upload(1, 1);
-    let kinds: Vec<_> = meta.view().events(0, 100).expect("readable").into_iter().map(|event| event.kind).collect();
+    let kinds: Vec<_> =
+        meta.view().events(0, 100).expect("readable").into_iter().map(|event| event.kind).collect();
     assert_eq!(kinds.first(), Some(&EventKind::ClusterCreated));
     assert!(kinds.contains(&EventKind::VideoReady { video: video_id(1) }));
     for title in (0..EVENTS_MAX).map(|n| n.to_string()) {
@@ -572,10 +706,15 @@ fn events_are_recorded_and_trimmed() {
 #[test]
 fn rejected_command_changes_nothing() {
     let mut meta = TestMeta::new();
-    let (first, second) = (meta.open(begin(1)), meta.open(UploadBegin { video: video_id(1), ..begin(2) }));
+    let (first, second) =
+        (meta.open(begin(1)), meta.open(UploadBegin { video: video_id(1), ..begin(2) }));
     meta.store_original(1, first, Ballot(1), 1);
-    let received =
-        Command::UploadReceived { upload: upload_id(2), ballot: Ballot(1), sha256: content_hash(2), bytes: 20 };
+    let received = Command::UploadReceived {
+        upload: upload_id(2),
+        ballot: Ballot(1),
+        sha256: content_hash(2),
+        bytes: 20,
+    };
     meta.run(received);
     for no in 0..2 {
         meta.run(put(second, Ballot(1), &part(ORIGINAL_TRACK, no, 2)));

@@ -46,12 +46,21 @@ pub(crate) fn track_act() -> impl Strategy<Value = TrackAct> {
 pub(crate) fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
     let known = view.assets(None, 100).expect("readable");
     let Some(record) = leader::pick(&known, 0, AssetRecord::is_finished) else { return vec![] };
-    let (asset, ballot, version) = (record.id, record.ballot, |behind| Version(record.highest_version.0 - behind));
+    let (asset, ballot, version) =
+        (record.id, record.ballot, |behind| Version(record.highest_version.0 - behind));
     let one = match *act {
         TrackAct::Request { ref names, is_automatic } => request(asset, names, is_automatic),
         TrackAct::Begin { node, has_job } => {
-            let job = view.jobs(None, 999).expect("readable").into_iter().rfind(|job| job.kind == JobKind::Encode);
-            Command::TrackBegin { asset, node: NodeId(node), job: job.filter(|_| has_job).map(|job| job.id) }
+            let job = view
+                .jobs(None, 999)
+                .expect("readable")
+                .into_iter()
+                .rfind(|job| job.kind == JobKind::Encode);
+            Command::TrackBegin {
+                asset,
+                node: NodeId(node),
+                job: job.filter(|_| has_job).map(|job| job.id),
+            }
         }
         TrackAct::Renew { behind } => {
             Command::TrackRenew { asset, version: version(behind), bytes_done: 1, bytes_total: 2 }
@@ -65,9 +74,11 @@ pub(crate) fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
                 .chain(commits.then_some(Command::TrackCommit { asset, version, track }))
                 .collect();
         }
-        TrackAct::Abort { behind, fails } => {
-            Command::TrackAbort { asset, version: version(behind), failure: fails.then(|| "no".to_owned()) }
-        }
+        TrackAct::Abort { behind, fails } => Command::TrackAbort {
+            asset,
+            version: version(behind),
+            failure: fails.then(|| "no".to_owned()),
+        },
         TrackAct::Remove { name } => Command::TrackRemove { asset, track: name.to_owned() },
     };
     vec![one]
@@ -92,7 +103,11 @@ fn encoding() -> TestMeta {
 }
 
 fn request(asset: AssetId, names: &[&str], is_automatic: bool) -> Command {
-    Command::EncodeRequest { asset, renditions: names.iter().map(|&name| name.to_owned()).collect(), is_automatic }
+    Command::EncodeRequest {
+        asset,
+        renditions: names.iter().map(|&name| name.to_owned()).collect(),
+        is_automatic,
+    }
 }
 
 fn take(node: u64) -> Command {
@@ -104,7 +119,11 @@ fn renew(version: u64) -> Command {
 }
 
 fn abort(version: u64, failure: Option<&str>) -> Command {
-    Command::TrackAbort { asset: ASSET, version: Version(version), failure: failure.map(str::to_owned) }
+    Command::TrackAbort {
+        asset: ASSET,
+        version: Version(version),
+        failure: failure.map(str::to_owned),
+    }
 }
 
 fn remove(name: &str) -> Command {
@@ -126,7 +145,8 @@ fn placed(version: u64, epoch: u64) -> Command {
 
 /// Part, index and commit of a track. From content 2 on, a replica is on the handoff node n4.
 fn write(meta: &TestMeta, name: &'static str, content: u8) -> Vec<Command> {
-    let mut all = commands(meta.view(), &TrackAct::Write { name, content, behind: 0, commits: true });
+    let mut all =
+        commands(meta.view(), &TrackAct::Write { name, content, behind: 0, commits: true });
     all.insert(1, upgrade::index_put(ASSET, content_hash(content)));
     all
 }
@@ -155,7 +175,9 @@ fn job_state(meta: &TestMeta) -> JobState {
 }
 
 fn needed(meta: &TestMeta, node: u64) -> NeededChunks {
-    NodeRetention::new(meta.view(), NodeId(node)).and_then(|node| node.needed_chunks(ASSET)).expect("readable")
+    NodeRetention::new(meta.view(), NodeId(node))
+        .and_then(|node| node.needed_chunks(ASSET))
+        .expect("readable")
 }
 
 fn only(contents: &[u8]) -> NeededChunks {
@@ -168,7 +190,10 @@ fn nothing_new_is_stored_before_the_upgrade() {
     meta.upload(1, 1);
     upgrade::upgrade_node(&mut meta, 1);
     let viewed = |meta: &mut TestMeta, version| {
-        accept(meta, [Command::Upgrade { version }, Command::ViewsAdd { counts: [(video_id(1), 1)].into() }]);
+        accept(
+            meta,
+            [Command::Upgrade { version }, Command::ViewsAdd { counts: [(video_id(1), 1)].into() }],
+        );
         meta.view().video(video_id(1)).expect("readable").expect("listed").viewed_ms
     };
     assert_eq!(viewed(&mut meta, 6), None);
@@ -186,7 +211,11 @@ fn chunks_are_kept_from_the_begin_of_a_track_until_its_removal() {
     let first = write(&meta, "360p", 2);
     accept(&mut meta, first.clone());
     assert_eq!([1, 4, 5].map(|node| needed(&meta, node)), [only(&[1, 2]), only(&[2]), only(&[])]);
-    refuse(&mut meta, placed(1, 2), Reason::OtherVersion { asset: ASSET, current: Version(2), version: Version(1) });
+    refuse(
+        &mut meta,
+        placed(1, 2),
+        Reason::OtherVersion { asset: ASSET, current: Version(2), version: Version(1) },
+    );
 
     accept(&mut meta, [take(2)]);
     let before = meta.tables.clone();
@@ -198,13 +227,21 @@ fn chunks_are_kept_from_the_begin_of_a_track_until_its_removal() {
 
     accept(&mut meta, [remove("360p")]);
     meta.housekeep(1);
-    assert_eq!((needed(&meta, 1), all::<IndexPages>(&meta.tables).len()), (only(&[1, 2]), 1), "720p shares both");
+    assert_eq!(
+        (needed(&meta, 1), all::<IndexPages>(&meta.tables).len()),
+        (only(&[1, 2]), 1),
+        "720p shares both"
+    );
     accept(&mut meta, [remove("720p"), placed(5, 2)]);
     meta.housekeep(1);
     assert_eq!([1, 4].map(|node| needed(&meta, node)), [only(&[1]), only(&[])]);
     assert_eq!((all::<Parts>(&meta.tables).len(), all::<IndexPages>(&meta.tables).len()), (3, 0));
     assert_eq!(meta.asset(ASSET).tracks, old);
-    assert_eq!(meta.run(request(ASSET, &["360p"], true)), Response::Done, "a removed rendition stays away");
+    assert_eq!(
+        meta.run(request(ASSET, &["360p"], true)),
+        Response::Done,
+        "a removed rendition stays away"
+    );
     for name in [ORIGINAL_TRACK, "v0"] {
         refuse(&mut meta, remove(name), Reason::TrackNeeded { track: name.to_owned() });
     }
@@ -218,7 +255,10 @@ fn a_writer_that_was_stopped_is_fenced() {
         (control(JobAction::Cancel), JobState::Cancelled),
         (abort(2, None), JobState::Waiting),
         (abort(2, Some("no")), JobState::Failed),
-        (Command::VersionAbort { asset, version, term: LeaderTerm::new(0, NodeId(0)) }, JobState::Waiting),
+        (
+            Command::VersionAbort { asset, version, term: LeaderTerm::new(0, NodeId(0)) },
+            JobState::Waiting,
+        ),
         // it has restarted
         (take(1), JobState::Running),
     ] {
@@ -229,8 +269,12 @@ fn a_writer_that_was_stopped_is_fenced() {
             refuse(&mut meta, command, Reason::VersionNotPending { asset, version });
         }
         meta.housekeep(1);
-        assert_eq!((job_state(&meta), all::<Parts>(&meta.tables).len(), meta.asset(asset).handoffs), (state, 3, 0));
-        let again = meta.run(control(if state.is_over() { JobAction::Retry } else { JobAction::Resume }));
+        assert_eq!(
+            (job_state(&meta), all::<Parts>(&meta.tables).len(), meta.asset(asset).handoffs),
+            (state, 3, 0)
+        );
+        let again =
+            meta.run(control(if state.is_over() { JobAction::Retry } else { JobAction::Resume }));
         let Response::Job { id, .. } = again else { panic!("{again:?}") };
         accept(&mut meta, [Command::TrackBegin { asset, node: NodeId(1), job: Some(id) }]);
         add(&mut meta, "360p", 3);
@@ -267,22 +311,33 @@ fn an_encoding_gives_way_to_a_move() {
 #[test]
 fn an_encoding_does_not_wait_for_a_move_that_repair_will_not_make() {
     let mut meta = with_video();
-    let drain = |node| Command::NodeSetDesiredState { node: NodeId(node), desired_state: DesiredState::Draining };
+    let drain = |node| Command::NodeSetDesiredState {
+        node: NodeId(node),
+        desired_state: DesiredState::Draining,
+    };
     accept(&mut meta, [request(ASSET, &["360p"], true), drain(3), drain(4), drain(5)]);
     let layout = desired_layout(meta.view(), Epoch(3), &[1, 2, 3, 4, 5].map(NodeId));
     accept(&mut meta, [Command::LayoutSet { layout }]);
     let layouts = meta.view().layouts_since(Epoch(2), 9).expect("readable");
     let target = target_layout(meta.asset(ASSET).scheme, &layouts, |_| NodeState::Up);
-    assert_eq!(target.map(|layout| layout.epoch), Some(Epoch(2)), "three copies do not fit on two nodes");
+    assert_eq!(
+        target.map(|layout| layout.epoch),
+        Some(Epoch(2)),
+        "three copies do not fit on two nodes"
+    );
     accept(&mut meta, [take(1)]);
 }
 
 #[test]
 fn cancelling_a_migration_leaves_a_new_track_alone() {
     let mut meta = encoding();
-    let job = JobRecord { asset: Some(ASSET), ..JobRecord::new(JobKind::Migrate, JobState::Waiting, "") };
+    let job =
+        JobRecord { asset: Some(ASSET), ..JobRecord::new(JobKind::Migrate, JobState::Waiting, "") };
     let cancel = Command::JobControl { job: JobId(2), action: JobAction::Cancel };
-    accept(&mut meta, [Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) }, cancel, renew(2)]);
+    accept(
+        &mut meta,
+        [Command::JobPut { job, term: LeaderTerm::new(0, NodeId(0)) }, cancel, renew(2)],
+    );
 }
 
 #[test]

@@ -14,7 +14,10 @@ pub(crate) fn new_spec() -> NodeSpec {
 
 pub(crate) fn upgrade_node(meta: &mut TestMeta, node: u64) {
     let Command::Bootstrap { dirs, .. } = bootstrap() else { unreachable!("it is that command") };
-    assert_eq!(code(&meta.run(Command::NodeUpdate { node: NodeId(node), spec: new_spec(), dirs })), None);
+    assert_eq!(
+        code(&meta.run(Command::NodeUpdate { node: NodeId(node), spec: new_spec(), dirs })),
+        None
+    );
 }
 
 pub(crate) fn upgraded() -> TestMeta {
@@ -28,12 +31,14 @@ pub(crate) fn upgraded() -> TestMeta {
 fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
     let mut meta = TestMeta::new();
     upgrade_node(&mut meta, 1);
-    let step = next_upgrade_step(&meta.tables).expect("readable").expect("the only node is upgraded");
+    let step =
+        next_upgrade_step(&meta.tables).expect("readable").expect("the only node is upgraded");
     meta.run(join(2));
     let rejoin = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(1) };
     assert!(blocked_by_old_node(&meta.tables, &rejoin).expect("readable").is_some());
     assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
-    let of_old_node = Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(2) };
+    let of_old_node =
+        Command::NodeRejoin { key: Uuid::nil(), spec: new_spec(), previous: NodeId(2) };
     assert_eq!(blocked_by_old_node(&meta.tables, &of_old_node), Ok(None));
     assert_eq!(code(&meta.run(step.clone())), Some(ErrorCode::NotSupported));
     meta.run(removal(2));
@@ -41,7 +46,10 @@ fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
     assert_eq!(code(&meta.run(join(3))), Some(ErrorCode::NotSupported));
     let downgrade = Command::NodeUpdate { node: NodeId(1), spec: spec(), dirs: vec![] };
     assert_eq!(code(&meta.run(downgrade)), Some(ErrorCode::NotSupported));
-    assert_eq!((next_upgrade_step(&meta.tables), blocked_by_old_node(&meta.tables, &rejoin)), (Ok(None), Ok(None)));
+    assert_eq!(
+        (next_upgrade_step(&meta.tables), blocked_by_old_node(&meta.tables, &rejoin)),
+        (Ok(None), Ok(None))
+    );
 }
 
 #[test]
@@ -76,8 +84,9 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     while let Some(step) = next_upgrade_step(&meta.tables).expect("readable") {
         assert!(!meta.view().upgrade().expect("readable").has_age_index());
         meta.run(step);
-        (steps * 10..steps * 10 + 10)
-            .for_each(|n| assert_eq!(meta.run(Command::VideoPurge { video: id(n) }), Response::Done));
+        (steps * 10..steps * 10 + 10).for_each(|n| {
+            assert_eq!(meta.run(Command::VideoPurge { video: id(n) }), Response::Done)
+        });
         steps += 1;
     }
     assert_eq!(steps, 3);
@@ -85,7 +94,8 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     assert_eq!(["take30", "take2099.mp4", "take29"].map(is_found), [true, true, false]);
     let mut listed: Vec<VideoRecord> = Vec::new();
     for _ in 0..3 {
-        let after = listed.last().map(|video| video.position().to_string().parse().expect("a position"));
+        let after =
+            listed.last().map(|video| video.position().to_string().parse().expect("a position"));
         listed.extend(meta.view().newest_videos(after, 1_000).expect("readable"));
     }
     assert!(listed.iter().map(|video| video.created_ms).eq((30..2_100).rev()));
@@ -148,7 +158,11 @@ fn a_node_rejoins_once_with_its_directories_and_slots() {
     meta.run(join(3));
     let before = rotated_layout(Epoch(2), &[1, 2, 3].map(NodeId));
     meta.run(Command::LayoutSet { layout: before.clone() });
-    let rejoin = |key| Command::NodeRejoin { key: Uuid::from_u128(key), spec: new_spec(), previous: NodeId(1) };
+    let rejoin = |key| Command::NodeRejoin {
+        key: Uuid::from_u128(key),
+        spec: new_spec(),
+        previous: NodeId(1),
+    };
     for _ in 0..2 {
         assert_eq!(meta.run(rejoin(8)), Response::Node { node: NodeId(4), dirs: vec![] });
     }
@@ -158,7 +172,10 @@ fn a_node_rejoins_once_with_its_directories_and_slots() {
     assert_eq!([1, 4].map(|node| view.dirs_of(NodeId(node)).expect("readable").len()), [0, 1]);
     let after = view.current_layout().expect("readable").expect("bootstrapped");
     for key in (0..50).map(content_hash) {
-        let renamed = before.nodes_for(&key, 3).into_iter().map(|node| if node.0 == 1 { NodeId(4) } else { node });
+        let renamed = before
+            .nodes_for(&key, 3)
+            .into_iter()
+            .map(|node| if node.0 == 1 { NodeId(4) } else { node });
         assert!(renamed.eq(after.nodes_for(&key, 3)));
     }
 }

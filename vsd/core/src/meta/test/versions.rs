@@ -5,11 +5,21 @@ use crate::meta::table::{AssetRecord, EventKind, LeaderTerm, Response};
 use crate::meta::{table::parts::Parts, table_def::page};
 
 fn begin_version(asset: AssetId, scheme: Scheme, epoch: u64) -> Command {
-    Command::VersionBegin { asset, scheme, epoch: Epoch(epoch), term: LeaderTerm::new(0, NodeId(0)) }
+    Command::VersionBegin {
+        asset,
+        scheme,
+        epoch: Epoch(epoch),
+        term: LeaderTerm::new(0, NodeId(0)),
+    }
 }
 
 fn commit_version(asset: AssetId, version: u64, tracks: Vec<Track>) -> Command {
-    Command::VersionCommit { asset, version: Version(version), tracks, term: LeaderTerm::new(0, NodeId(0)) }
+    Command::VersionCommit {
+        asset,
+        version: Version(version),
+        tracks,
+        term: LeaderTerm::new(0, NodeId(0)),
+    }
 }
 
 fn abort_version(asset: AssetId, version: u64) -> Command {
@@ -17,7 +27,12 @@ fn abort_version(asset: AssetId, version: u64) -> Command {
 }
 
 /// Begins a version and stores its parts; answers the tracks to commit it with.
-fn write_version(meta: &mut TestMeta, asset: AssetId, scheme: Scheme, epoch: u64) -> (Version, Vec<Track>) {
+fn write_version(
+    meta: &mut TestMeta,
+    asset: AssetId,
+    scheme: Scheme,
+    epoch: u64,
+) -> (Version, Vec<Track>) {
     let begun = meta.run(begin_version(asset, scheme, epoch));
     let Response::Pending { version, ballot, .. } = begun else { panic!("{begun:?}") };
     let (parts, tracks) = rewritten(meta.view(), &meta.asset(asset), scheme);
@@ -64,7 +79,9 @@ fn version_commit_is_atomic() {
     meta.housekeep(1);
     assert_eq!(parts(&meta, asset), [Version(2); 3]);
     let events = meta.view().events(0, 100).expect("readable");
-    assert!(events.iter().any(|event| event.kind == EventKind::SchemeChanged { asset, scheme: Scheme::ERASURE_CODED }));
+    assert!(events.iter().any(
+        |event| event.kind == EventKind::SchemeChanged { asset, scheme: Scheme::ERASURE_CODED }
+    ));
 }
 
 #[test]
@@ -74,7 +91,11 @@ fn version_begin_needs_a_finished_asset() {
     meta.set_layout(&[1, 2]);
     meta.set_layout(&[1, 2, 3, 4, 5]);
     let asset = meta.open(begin(1));
-    assert_eq!(code(&meta.run(begin_version(asset, Scheme::ERASURE_CODED, 5))), Some(ErrorCode::Conflict), "open");
+    assert_eq!(
+        code(&meta.run(begin_version(asset, Scheme::ERASURE_CODED, 5))),
+        Some(ErrorCode::Conflict),
+        "open"
+    );
     meta.store_original(1, asset, Ballot(1), 1);
     assert_eq!(
         code(&meta.run(begin_version(asset, Scheme::ERASURE_CODED, 5))),
@@ -104,9 +125,17 @@ fn version_begin_needs_a_finished_asset() {
         epoch: Epoch(7),
     };
     assert_eq!(meta.run(begin_version(asset, Scheme::Replicate(2), 7)), begun);
-    assert_eq!(code(&meta.run(begin_version(asset, Scheme::Replicate(2), 7))), Some(ErrorCode::Conflict), "pending");
-    let placed =
-        Command::AssetPlaced { asset, version: Version(1), epoch: Epoch(5), term: LeaderTerm::new(0, NodeId(0)) };
+    assert_eq!(
+        code(&meta.run(begin_version(asset, Scheme::Replicate(2), 7))),
+        Some(ErrorCode::Conflict),
+        "pending"
+    );
+    let placed = Command::AssetPlaced {
+        asset,
+        version: Version(1),
+        epoch: Epoch(5),
+        term: LeaderTerm::new(0, NodeId(0)),
+    };
     assert_eq!(code(&meta.run(placed)), Some(ErrorCode::Conflict), "pending");
     let remove = removal(1);
     assert_eq!(code(&meta.run(remove)), Some(ErrorCode::Conflict));
@@ -136,24 +165,44 @@ fn version_with_other_or_incomplete_content_is_rejected() {
     ] {
         assert!(code(&meta.run(commit_version(asset, 2, tracks))).is_some(), "{why}");
     }
-    assert_eq!(code(&meta.run(commit_version(asset, 3, tracks.clone()))), Some(ErrorCode::Conflict), "not pending");
+    assert_eq!(
+        code(&meta.run(commit_version(asset, 3, tracks.clone()))),
+        Some(ErrorCode::Conflict),
+        "not pending"
+    );
     assert_eq!(meta.tables, before);
 
     // other chunks that add up alike, under the number that a new part would have
     let other = coded(Part { misplaced: vec![], ..part("v0", 0, 2) }, Scheme::ERASURE_CODED, 0);
     meta.run(abort_version(asset, 2));
     meta.run(begin_version(asset, Scheme::ERASURE_CODED, 2));
-    let write = |part: &Part| Command::PartPut { asset, version: Version(3), ballot: Ballot(1), part: part.encode().0 };
+    let write = |part: &Part| Command::PartPut {
+        asset,
+        version: Version(3),
+        ballot: Ballot(1),
+        part: part.encode().0,
+    };
     let misplaced = Part { misplaced: part("v0", 0, 2).misplaced, ..other.clone() };
-    assert_eq!(code(&meta.run(write(&misplaced))), Some(ErrorCode::Invalid), "every member is where it belongs");
-    let old = Command::PartPut { asset, version: Version(2), ballot: Ballot(1), part: other.encode().0 };
+    assert_eq!(
+        code(&meta.run(write(&misplaced))),
+        Some(ErrorCode::Invalid),
+        "every member is where it belongs"
+    );
+    let old =
+        Command::PartPut { asset, version: Version(2), ballot: Ballot(1), part: other.encode().0 };
     assert_eq!(code(&meta.run(old)), Some(ErrorCode::Conflict), "aborted");
     let (parts, _) = rewritten(meta.view(), &meta.asset(asset), Scheme::ERASURE_CODED);
     for part in parts.iter().filter(|part| part.track == ORIGINAL_TRACK).chain([&other]) {
         assert!(matches!(meta.run(write(part)), Response::Part { .. }));
     }
-    let forged = changed(&|tracks| tracks[1].parts = track_of("v0", Ballot(1), std::slice::from_ref(&other), 1).parts);
-    assert_eq!(code(&meta.run(commit_version(asset, 3, forged))), Some(ErrorCode::Conflict), "it plays something else");
+    let forged = changed(&|tracks| {
+        tracks[1].parts = track_of("v0", Ballot(1), std::slice::from_ref(&other), 1).parts
+    });
+    assert_eq!(
+        code(&meta.run(commit_version(asset, 3, forged))),
+        Some(ErrorCode::Conflict),
+        "it plays something else"
+    );
 }
 
 #[test]
@@ -176,7 +225,11 @@ fn aborted_version_is_cleaned_up_and_its_number_not_reused() {
     assert_eq!(version, Version(3));
 
     meta.run(Command::VideoPurge { video: video_id(1) });
-    assert_eq!(meta.view().epochs_in_use(), Ok(vec![]), "neither a dead asset nor its pending version needs an epoch");
+    assert_eq!(
+        meta.view().epochs_in_use(),
+        Ok(vec![]),
+        "neither a dead asset nor its pending version needs an epoch"
+    );
     assert_eq!(code(&meta.run(abort_version(asset, 3))), Some(ErrorCode::Conflict));
     meta.housekeep(1);
     assert_eq!(parts(&meta, asset), []);

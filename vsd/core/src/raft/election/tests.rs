@@ -64,7 +64,14 @@ impl Cluster {
         };
         for _ in 0..count {
             let election = ElectionTimer::new(TIMING, 0, cluster.draw());
-            let node = Node { part: Part::Follower, term: 0, voted: false, log: (0, 0), election, is_cut_off: false };
+            let node = Node {
+                part: Part::Follower,
+                term: 0,
+                voted: false,
+                log: (0, 0),
+                election,
+                is_cut_off: false,
+            };
             cluster.nodes.push(node);
         }
         cluster
@@ -84,7 +91,9 @@ impl Cluster {
     }
 
     fn send_all(&mut self, from: usize, message: &Message) {
-        (0..self.nodes.len()).filter(|&to| to != from).for_each(|to| self.send(from, to, message.clone()));
+        (0..self.nodes.len())
+            .filter(|&to| to != from)
+            .for_each(|to| self.send(from, to, message.clone()));
     }
 
     fn is_majority(&self, votes: usize) -> bool {
@@ -93,7 +102,9 @@ impl Cluster {
 
     fn step(&mut self) {
         self.now_ms += 1;
-        while let Some(arrived) = self.messages.first_entry().filter(|first| first.key().0 <= self.now_ms) {
+        while let Some(arrived) =
+            self.messages.first_entry().filter(|first| first.key().0 <= self.now_ms)
+        {
             let (from, to, message) = arrived.remove();
             if !self.nodes[from].is_cut_off && !self.nodes[to].is_cut_off {
                 self.receive(from, to, message);
@@ -121,7 +132,9 @@ impl Cluster {
         let node = &mut self.nodes[to];
         match message {
             Message::Poll(log) => {
-                if node.part != Part::Leader && node.election.would_grant_vote(now_ms, node.log, log) {
+                if node.part != Part::Leader
+                    && node.election.would_grant_vote(now_ms, node.log, log)
+                {
                     self.send(to, from, Message::WouldVote);
                 }
             }
@@ -165,7 +178,8 @@ impl Cluster {
 
     fn stand(&mut self, at: usize) {
         let node = &mut self.nodes[at];
-        (node.term, node.voted, node.part) = (node.term + 1, true, Part::Candidate(BTreeSet::from([at])));
+        (node.term, node.voted, node.part) =
+            (node.term + 1, true, Part::Candidate(BTreeSet::from([at])));
         let message = Message::Vote(node.term, node.log);
         self.send_all(at, &message);
     }

@@ -62,9 +62,19 @@ enum Act {
 const NODES: u8 = 4;
 
 fn act() -> impl Strategy<Value = Act> {
-    let desired =
-        prop::sample::select(vec![DesiredState::In, DesiredState::Draining, DesiredState::Out, DesiredState::Out]);
-    let actions = [JobAction::Cancel, JobAction::Cancel, JobAction::Retry, JobAction::Pause, JobAction::Resume];
+    let desired = prop::sample::select(vec![
+        DesiredState::In,
+        DesiredState::Draining,
+        DesiredState::Out,
+        DesiredState::Out,
+    ]);
+    let actions = [
+        JobAction::Cancel,
+        JobAction::Cancel,
+        JobAction::Retry,
+        JobAction::Pause,
+        JobAction::Resume,
+    ];
     let node = || 1..=u64::from(NODES);
     prop_oneof![
         3 => (node(), desired).prop_map(|(node, desired)| Act::SetState { node, desired }),
@@ -110,18 +120,22 @@ impl Cluster {
                 newest.into_iter().map(|job| Command::JobControl { job, action }).collect()
             }
             Act::Overtake { nth, action } => {
-                let acts = [Act::Lead { steps: 0 }, Act::Control { nth, action }, Act::Late { nth: 0 }];
+                let acts =
+                    [Act::Lead { steps: 0 }, Act::Control { nth, action }, Act::Late { nth: 0 }];
                 acts.iter().for_each(|act| self.act(act));
                 return;
             }
             Act::Go => {
-                [Act::Layout, Act::Placed, Act::Lead { steps: 9 }].iter().for_each(|act| self.act(act));
+                [Act::Layout, Act::Placed, Act::Lead { steps: 9 }]
+                    .iter()
+                    .for_each(|act| self.act(act));
                 return;
             }
             Act::Layout => layout(view).into_iter().collect(),
             Act::Placed => placed(view),
             Act::Elect => {
-                let term = LeaderTerm::new(view.clock().expect("readable").term.term + 1, NodeId(1));
+                let term =
+                    LeaderTerm::new(view.clock().expect("readable").term.term + 1, NodeId(1));
                 vec![Command::Tick { term, elapsed_ms: 1 }]
             }
             Act::Upload { n, node } => {
@@ -134,7 +148,8 @@ impl Cluster {
             }
             Act::Lead { steps } => {
                 let found = next_node_job_steps(view).expect("readable");
-                let mut commands: Vec<_> = found.into_iter().map(|step| command_of(view, step)).collect();
+                let mut commands: Vec<_> =
+                    found.into_iter().map(|step| command_of(view, step)).collect();
                 let late = commands.split_off(steps.min(commands.len()));
                 // commands may be sent again
                 self.late.extend(late.into_iter().chain(commands.clone()));
@@ -151,8 +166,9 @@ impl Cluster {
         for n in 3..6 {
             self.act(&Act::Abort { n });
         }
-        let paused =
-            |view: View<'_>| open_jobs(view).expect("readable").into_iter().find(|job| job.state == JobState::Paused);
+        let paused = |view: View<'_>| {
+            open_jobs(view).expect("readable").into_iter().find(|job| job.state == JobState::Paused)
+        };
         while let Some(job) = paused(self.context.view()) {
             self.run(Command::JobControl { job: job.id, action: JobAction::Resume });
         }
@@ -172,10 +188,15 @@ fn layout(view: View<'_>) -> Option<Command> {
 }
 
 fn placed(view: View<'_>) -> Vec<Command> {
-    let (epoch, term) =
-        (view.current_epoch().expect("readable").unwrap_or(Epoch(1)), view.clock().expect("readable").term);
-    let finished = view.assets(None, 99).expect("readable").into_iter().filter(AssetRecord::is_finished);
-    finished.map(|asset| Command::AssetPlaced { asset: asset.id, version: Version(1), epoch, term }).collect()
+    let (epoch, term) = (
+        view.current_epoch().expect("readable").unwrap_or(Epoch(1)),
+        view.clock().expect("readable").term,
+    );
+    let finished =
+        view.assets(None, 99).expect("readable").into_iter().filter(AssetRecord::is_finished);
+    finished
+        .map(|asset| Command::AssetPlaced { asset: asset.id, version: Version(1), epoch, term })
+        .collect()
 }
 
 proptest! {
@@ -213,7 +234,9 @@ fn steps_decided_before_a_cancel_are_rejected() {
     let mut cluster = Cluster { context: TestMeta::of(2), late: Vec::new() };
     let node = NodeId(2);
     cluster.run(Command::NodeSetDesiredState { node, desired_state: DesiredState::Out });
-    [Act::Layout, Act::Lead { steps: 9 }, Act::Lead { steps: 9 }].iter().for_each(|act| cluster.act(act));
+    [Act::Layout, Act::Lead { steps: 9 }, Act::Lead { steps: 9 }]
+        .iter()
+        .for_each(|act| cluster.act(act));
     let steps = next_node_job_steps(cluster.context.view()).expect("readable");
     assert_eq!(steps, [NodeJobStep::Remove { node, job: JobId(2) }]);
     let removal = command_of(cluster.context.view(), steps[0]);

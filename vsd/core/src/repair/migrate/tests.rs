@@ -37,7 +37,10 @@ fn failed_migrations_do_not_block_others() {
     let schemes: Vec<_> = videos.iter().map(|video| cluster.asset(*video).scheme).collect();
     let (last, others) = schemes.split_last().expect("there are some");
     assert_eq!(*last, Scheme::Replicate(2));
-    assert!(others.iter().all(|scheme| *scheme == Scheme::REPLICATED), "five copies need the node that is gone");
+    assert!(
+        others.iter().all(|scheme| *scheme == Scheme::REPLICATED),
+        "five copies need the node that is gone"
+    );
     assert!(started(lead(&cluster, 400), videos[0]) > 1, "they are tried again");
 }
 
@@ -89,10 +92,17 @@ fn new_leader_continues_the_same_migration_job_first() {
             Command::VersionBegin { asset, .. } => Some(asset),
             _ => None,
         });
-        assert_eq!(started, Some(videos[usize::from(!applied)]), "what was committed is not begun anew");
+        assert_eq!(
+            started,
+            Some(videos[usize::from(!applied)]),
+            "what was committed is not begun anew"
+        );
         assert_eq!(videos.map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
         let jobs = cluster.jobs();
-        assert_eq!(jobs.iter().map(|job| job.asset).collect::<Vec<_>>(), [1, 0].map(|video| Some(videos[video])));
+        assert_eq!(
+            jobs.iter().map(|job| job.asset).collect::<Vec<_>>(),
+            [1, 0].map(|video| Some(videos[video]))
+        );
         assert!(jobs.iter().all(|job| job.state == JobState::Done), "{jobs:?}");
         assert_eq!(jobs[usize::from(applied)].chunks_done, 2, "none is counted twice");
     }
@@ -111,7 +121,11 @@ fn migration_refused_after_failover_fails_its_job() {
     lead(&cluster, 60);
     let jobs = cluster.jobs();
     assert_eq!((jobs.len(), jobs[0].state), (1, JobState::Failed));
-    assert!(jobs[0].description.contains("n5 is missing and was not removed"), "{}", jobs[0].description);
+    assert!(
+        jobs[0].description.contains("n5 is missing and was not removed"),
+        "{}",
+        jobs[0].description
+    );
 }
 
 #[test]
@@ -127,7 +141,11 @@ fn pending_version_of_a_dead_leader_is_kept_until_drop_delay() {
         cluster.set_condition(5, NodeState::Down);
         cluster.elect_again();
         lead(&cluster, DROP_DELAY_SECS / 2);
-        assert_eq!(cluster.asset(video).pending, Some(pending), "its copies are wanted for as long as it is pending");
+        assert_eq!(
+            cluster.asset(video).pending,
+            Some(pending),
+            "its copies are wanted for as long as it is pending"
+        );
         (cluster, video)
     };
     let is_changed = |cluster: &TestCluster, video| {

@@ -134,7 +134,10 @@ fn failed_repair_preempts_moves_after_its_backoff() {
         !failures.is_repair_retry_due(at(64), no) && failures.is_repair_retry_due(at(65), no),
         "the first one counts"
     );
-    assert!(!failures.is_repair_retry_due(at(65), at(600)) && failures.is_repair_retry_due(at(605), at(600)));
+    assert!(
+        !failures.is_repair_retry_due(at(65), at(600))
+            && failures.is_repair_retry_due(at(605), at(600))
+    );
     assert_eq!(failures.begin_pass(at(700)), [1, 2, 3, 4].into(), "that pass was long");
     assert!(!failures.is_repair_retry_due(at(1_000), no));
     assert_eq!(failures.begin_pass(at(1_000)), [].into());
@@ -144,17 +147,25 @@ fn failed_repair_preempts_moves_after_its_backoff() {
 fn surveys_take_a_small_share_of_a_repair_in_bounded_memory() {
     // the share of surveys in the time for a million tasks, in percent, and the longest list
     let repair = |survey_s: u64, task_ms: u64| {
-        let (mut limit, mut left, mut longest, mut surveys) = (TaskLimit::default(), 1_000_000, 0, 0);
+        let (mut limit, mut left, mut longest, mut surveys) =
+            (TaskLimit::default(), 1_000_000, 0, 0);
         while left > 0 {
             let tasks = limit.get().min(left);
             (left, longest, surveys) = (left - tasks, longest.max(tasks), surveys + 1);
-            limit =
-                TaskLimit::after(Duration::from_secs(survey_s), tasks, Duration::from_millis(task_ms * tasks as u64));
+            limit = TaskLimit::after(
+                Duration::from_secs(survey_s),
+                tasks,
+                Duration::from_millis(task_ms * tasks as u64),
+            );
         }
         (100 * surveys * survey_s / (surveys * survey_s + task_ms * 1_000), longest)
     };
     assert_eq!(repair(1, 40), (0, TASKS_MIN), "a small library");
     assert_eq!(repair(400, 40), (20, 40_000));
     assert_eq!(repair(4_000, 40).1, TASKS_MAX);
-    assert_eq!(TaskLimit::after(Duration::from_secs(400), 0, Duration::ZERO), TaskLimit::default(), "paused");
+    assert_eq!(
+        TaskLimit::after(Duration::from_secs(400), 0, Duration::ZERO),
+        TaskLimit::default(),
+        "paused"
+    );
 }

@@ -45,7 +45,15 @@ fn disk_change_during_recheck_only_repeats_it() {
     );
     let mut flapping = AssetVerification::new(0, 1);
     let steps: Vec<_> = (0..4).map(|disks| flapping.next_step(disks)).collect();
-    assert_eq!(steps, [VerifyStep::Recheck(0), VerifyStep::Recheck(0), VerifyStep::Recheck(0), VerifyStep::GiveUp]);
+    assert_eq!(
+        steps,
+        [
+            VerifyStep::Recheck(0),
+            VerifyStep::Recheck(0),
+            VerifyStep::Recheck(0),
+            VerifyStep::GiveUp
+        ]
+    );
 }
 
 #[test]
@@ -62,7 +70,10 @@ fn unreachable_node_is_pending_until_replaced() {
         assert_eq!(verifying.next_step(0), VerifyStep::Recheck(0));
         verifying.restart_after_wait();
     }
-    assert_eq!((verifying.next_step(0), verifying.next_step(0)), (VerifyStep::Recheck(0), VerifyStep::Done));
+    assert_eq!(
+        (verifying.next_step(0), verifying.next_step(0)),
+        (VerifyStep::Recheck(0), VerifyStep::Done)
+    );
 }
 
 #[test]

@@ -8,8 +8,8 @@ use crate::{
         engine::Engine,
         format::{RecoveredDamage, StoredKind, encode_footer},
         inspect::{
-            FooterState, InspectError, PayloadStatus, RecordInfo, RecordKind, find_records, newest_versions,
-            open_superblock,
+            FooterState, InspectError, PayloadStatus, RecordInfo, RecordKind, find_records,
+            newest_versions, open_superblock,
         },
         op::{Put, WriteOp, WriteOutcome},
     },
@@ -79,7 +79,12 @@ fn repaired(disk: &SimDisk) -> [Vec<SuperblockIssue>; 2] {
 fn quarantined(nth: usize, chunk: Option<u8>) -> SuperblockIssue {
     let offset = (RECORD.start + nth * RECORD.len()) as u64;
     let chunk = chunk.map(|name| put(name).key());
-    SuperblockIssue::Recovery(RecoveryFinding::Quarantined { superblock: 1, offset, bytes: RECORD.len() as u64, chunk })
+    SuperblockIssue::Recovery(RecoveryFinding::Quarantined {
+        superblock: 1,
+        offset,
+        bytes: RECORD.len() as u64,
+        chunk,
+    })
 }
 
 const CLEAN: [Vec<SuperblockIssue>; 2] = [vec![], vec![]];
@@ -121,7 +126,12 @@ fn deep_check_bypasses_the_page_cache() {
     assert_eq!(look(&disk, false, false).flaws, []);
     let deep = check(
         &disk,
-        CheckOptions { dir: DIR, failed_fsync: false, reads_payloads: true, keys: Default::default() },
+        CheckOptions {
+            dir: DIR,
+            failed_fsync: false,
+            reads_payloads: true,
+            keys: Default::default(),
+        },
         &mut |_| {},
     );
     assert_eq!(deep.expect("readable").flaws, [quarantined(1, Some(2))]);
@@ -150,7 +160,10 @@ fn damage_is_still_reported_after_recovery_seals_the_file() {
 fn punched_records_are_not_damage() {
     let disk = stored(&[1, 2]);
     let mut engine = open(&disk);
-    assert!(matches!(engine.write_batch(&[WriteOp::Delete(put(1).key())])[..], [Ok(WriteOutcome::Deleted)]));
+    assert!(matches!(
+        engine.write_batch(&[WriteOp::Delete(put(1).key())])[..],
+        [Ok(WriteOutcome::Deleted)]
+    ));
     engine.close();
     assert_eq!(flaws(&disk), CLEAN);
     let checked = look(&disk, true, false);
@@ -171,7 +184,10 @@ fn footer_damage_at_any_offset_is_not_a_torn_tail() {
     flip(&disk, 1, 5_000);
     let torn = [
         SuperblockIssue::Unsealed { superblock: 1, records: 1 },
-        SuperblockIssue::Recovery(RecoveryFinding::TornTail { superblock: 1, bytes: RECORD.len() as u64 }),
+        SuperblockIssue::Recovery(RecoveryFinding::TornTail {
+            superblock: 1,
+            bytes: RECORD.len() as u64,
+        }),
     ];
     assert_eq!(flaws(&disk)[0], torn);
     assert!(torn.iter().all(SuperblockIssue::is_crash_leftover));
@@ -189,10 +205,18 @@ fn footer_with_missing_records_is_reported() {
         payload_bytes: 10_000,
         kind: StoredKind::Chunk,
     };
-    file.extend(encode_footer(&mut [first], file.len() as u64, RecoveredDamage::default(), config().salt(1)));
+    file.extend(encode_footer(
+        &mut [first],
+        file.len() as u64,
+        RecoveredDamage::default(),
+        config().salt(1),
+    ));
     let other = SimDisk::new();
     other.insert_file(&file_name(1), &file);
-    assert_eq!(flaws(&other), [vec![], vec![SuperblockIssue::UnlistedRecords { superblock: 1, records: 1 }]]);
+    assert_eq!(
+        flaws(&other),
+        [vec![], vec![SuperblockIssue::UnlistedRecords { superblock: 1, records: 1 }]]
+    );
 }
 
 #[test]
@@ -227,7 +251,8 @@ fn after_failed_fsync_only_durable_records_count() {
             disk.flip_on_platter(&file_name(1), RECORD.end + 5_000, 3);
         }
         let checked = look(&disk, false, true);
-        let withheld = SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock: 1, records: 1 });
+        let withheld =
+            SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock: 1, records: 1 });
         assert!(checked.flaws.contains(&withheld), "{:?}", checked.flaws);
         let after_failed_fsync = EngineConfig { failed_fsync: true, ..config() };
         disk.with_faults(|faults| faults.sync_fails_after = Some(0));
@@ -302,10 +327,18 @@ fn inspect_lists_every_record_with_its_payload_status() {
 
     let of = |name: u8| {
         let key = put(name).key();
-        let found = find_records(&disk, |other| *other == key, |number, why| panic!("{number}: {why}"));
-        found.expect("readable").iter().map(|RecordInfo { kind, payload, .. }| (*kind, *payload)).collect::<Vec<_>>()
+        let found =
+            find_records(&disk, |other| *other == key, |number, why| panic!("{number}: {why}"));
+        found
+            .expect("readable")
+            .iter()
+            .map(|RecordInfo { kind, payload, .. }| (*kind, *payload))
+            .collect::<Vec<_>>()
     };
-    assert_eq!(of(1), [(RecordKind::Chunk, PayloadStatus::Punched), (RecordKind::Tombstone, PayloadStatus::Good)]);
+    assert_eq!(
+        of(1),
+        [(RecordKind::Chunk, PayloadStatus::Punched), (RecordKind::Tombstone, PayloadStatus::Good)]
+    );
     assert_eq!(of(2), [(RecordKind::Chunk, PayloadStatus::BadCrc)]);
     let newest = newest_versions(&disk, DIR, |_| true).expect("readable");
     assert_eq!(newest.len(), 3);

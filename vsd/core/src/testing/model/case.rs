@@ -145,7 +145,9 @@ pub(crate) fn change() -> impl Strategy<Value = ChunkChange> {
 /// Puts, deletes, both, or many deletes.
 pub(crate) fn changes() -> impl Strategy<Value = Vec<ChunkChange>> {
     let names = || prop::collection::vec(0..NAMES, 1..7);
-    let many = |(first, count): (u8, u8)| (first..NAMES.min(first + count)).map(ChunkChange::Delete).collect();
+    let many = |(first, count): (u8, u8)| {
+        (first..NAMES.min(first + count)).map(ChunkChange::Delete).collect()
+    };
     prop_oneof![
         1 => (0..NAMES, 8u8..40).prop_map(many),
         3 => names().prop_map(|names| names.into_iter().map(ChunkChange::Put).collect()),
@@ -202,17 +204,23 @@ pub(crate) fn step() -> impl Strategy<Value = CaseStep> {
 }
 
 pub(crate) fn case() -> impl Strategy<Value = Case> {
-    let total_bytes = prop_oneof![2 => Just(None), 1 => (250u64..800).prop_map(|kib| Some(kib << 10))];
+    let total_bytes =
+        prop_oneof![2 => Just(None), 1 => (250u64..800).prop_map(|kib| Some(kib << 10))];
     let full_percent = prop_oneof![Just(95), Just(100)];
-    (total_bytes, full_percent, 3u64..14, prop::bool::weighted(0.9), prop::collection::vec(step(), 1..50)).prop_map(
-        |(total_bytes, full_percent, reserve_blocks, can_allocate, steps)| Case {
+    (
+        total_bytes,
+        full_percent,
+        3u64..14,
+        prop::bool::weighted(0.9),
+        prop::collection::vec(step(), 1..50),
+    )
+        .prop_map(|(total_bytes, full_percent, reserve_blocks, can_allocate, steps)| Case {
             total_bytes,
             full_percent,
             reserve_blocks,
             can_allocate,
             steps,
-        },
-    )
+        })
 }
 
 /// The chunk with this number: always the same, from one byte to several blocks long. Some contain what looks like a

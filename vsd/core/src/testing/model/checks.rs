@@ -29,9 +29,14 @@ impl Model {
                 }
                 Err(ChunkReadError::Corrupt { .. }) => {
                     let expectation = self.expectation(name);
-                    let excused = expectation.damaged.is_some() || expectation.is_unchecked || expectation.may_reappear;
+                    let excused = expectation.damaged.is_some()
+                        || expectation.is_unchecked
+                        || expectation.may_reappear;
                     assert!(excused, "INT-1: {name} is reported as damaged");
-                    assert!(reader.damaged(None, usize::MAX).contains(&key), "damage of {name} is not remembered");
+                    assert!(
+                        reader.damaged(None, usize::MAX).contains(&key),
+                        "damage of {name} is not remembered"
+                    );
                     self.count("found by scrub");
                 }
                 Err(ChunkReadError::Io(_)) => assert!(read_fault || self.is_unreadable(name)),
@@ -46,7 +51,8 @@ impl Model {
         let reader = self.engine().reader();
         let listed = reader.list(&(0..=u64::MAX), None, usize::MAX);
         let stats = reader.stats();
-        let bytes: u64 = listed.iter().map(|key| put(name_of(key)).chunk.bytes().len() as u64).sum();
+        let bytes: u64 =
+            listed.iter().map(|key| put(name_of(key)).chunk.bytes().len() as u64).sum();
         let live: u64 = reader.superblocks().iter().map(|info| info.live_chunks).sum();
         let counted = (stats.chunks, stats.chunk_bytes, live);
         assert_eq!(
@@ -56,7 +62,11 @@ impl Model {
         );
         for name in 0..NAMES {
             let has = listed.binary_search(&key(name)).is_ok();
-            assert_eq!(has, reader.chunk_bytes(&key(name)).is_some(), "ENG-LIVE: {name} is listed, or is there");
+            assert_eq!(
+                has,
+                reader.chunk_bytes(&key(name)).is_some(),
+                "ENG-LIVE: {name} is listed, or is there"
+            );
         }
     }
 
@@ -71,21 +81,29 @@ impl Model {
         match read {
             Ok(bytes) => {
                 assert!(bytes == put(name).chunk.bytes(), "INT-1: wrong bytes of {name} served");
-                assert!(expectation.possible || expectation.is_unchecked, "ENG-DEL: {name} is back");
-                expectation.promised |=
-                    !(expectation.is_unchecked || expectation.may_reappear || expectation.delete_in_doubt);
+                assert!(
+                    expectation.possible || expectation.is_unchecked,
+                    "ENG-DEL: {name} is back"
+                );
+                expectation.promised |= !(expectation.is_unchecked
+                    || expectation.may_reappear
+                    || expectation.delete_in_doubt);
             }
             Err(error) => {
-                let excused =
-                    !expectation.promised || expectation.damaged.is_some() || expectation.is_unchecked || unreadable;
+                let excused = !expectation.promised
+                    || expectation.damaged.is_some()
+                    || expectation.is_unchecked
+                    || unreadable;
                 assert!(excused, "DUR-1: {name} is lost: {error}");
                 let absent = matches!(error, ChunkReadError::NotFound);
                 assert!(
                     absent || expectation.possible || expectation.is_unchecked,
                     "ENG-DEL: something of {name} is left: {error}"
                 );
-                expectation.possible &=
-                    !absent || expectation.is_unchecked || expectation.may_reappear || expectation.damaged.is_some();
+                expectation.possible &= !absent
+                    || expectation.is_unchecked
+                    || expectation.may_reappear
+                    || expectation.damaged.is_some();
             }
         }
     }
@@ -102,7 +120,9 @@ impl Model {
         }
         let infos = engine.reader().superblocks().into_iter();
         let tombstones = |found: u64| if self.has_damaged_tombstone { 0 } else { found };
-        let counted = infos.map(|info| (info.number, (info.live_chunks, info.live_bytes, tombstones(info.tombstones))));
+        let counted = infos.map(|info| {
+            (info.number, (info.live_chunks, info.live_bytes, tombstones(info.tombstones)))
+        });
         Some(counted.filter(|(_, counts)| *counts != (0, 0, 0)).collect())
     }
 
@@ -124,11 +144,9 @@ impl Model {
             self.restart(true);
             self.compact_all();
         }
-        if self
-            .expectations
-            .iter()
-            .any(|expectation| expectation.possible && !expectation.may_reappear && expectation.damaged.is_none())
-        {
+        if self.expectations.iter().any(|expectation| {
+            expectation.possible && !expectation.may_reappear && expectation.damaged.is_none()
+        }) {
             return;
         }
         if self.disk.space().is_ok_and(|space| space.free < BLOCK_BYTES) {
@@ -154,7 +172,10 @@ impl Model {
                 self.compact_all();
                 self.write(&[ChunkChange::Delete(name)]);
                 let stays = self.engine().reader().chunk_bytes(&key(name)).is_some();
-                assert!(!stays || blocks(name) == 1 || !reserved, "ENG-SPACE: {name} cannot be deleted");
+                assert!(
+                    !stays || blocks(name) == 1 || !reserved,
+                    "ENG-SPACE: {name} cannot be deleted"
+                );
             }
         }
     }
@@ -165,8 +186,9 @@ impl Model {
             for DiskRecord { header, payload, offset } in records(&bytes) {
                 let punched = payload.iter().all(|byte| *byte == 0);
                 let intact = crc32c::crc32c(&payload) == header.payload_crc;
-                let (key, kind, bytes) =
-                    known.entry(header.sequence).or_insert_with(|| (header.key, header.kind, payload.clone()));
+                let (key, kind, bytes) = known
+                    .entry(header.sequence)
+                    .or_insert_with(|| (header.key, header.kind, payload.clone()));
                 let same = *key == header.key
                     && *kind == header.kind
                     && (!intact || punched || !self.sound(bytes, key) || *bytes == payload);

@@ -8,8 +8,8 @@ use super::{
 };
 use crate::{
     storage::format::{
-        BLOCK_BYTES, FILE_HEADER_BYTES, FileHeader, FileHeaderCheck, RECORD_HEADER_BYTES, RecordHeader, StoredKind,
-        file_name,
+        BLOCK_BYTES, FILE_HEADER_BYTES, FileHeader, FileHeaderCheck, RECORD_HEADER_BYTES,
+        RecordHeader, StoredKind, file_name,
     },
     testing::disk::SimRng,
 };
@@ -70,7 +70,11 @@ impl Model {
         let files: Vec<_> = self.disk.files().into_iter().collect();
         let (file, bytes) = files.get(rng.below(files.len().max(1)))?;
         let block = usize::try_from(BLOCK_BYTES).expect("small");
-        let from = if matches!(target, FlipTarget::Footer) { bytes.len().saturating_sub(block) } else { 0 };
+        let from = if matches!(target, FlipTarget::Footer) {
+            bytes.len().saturating_sub(block)
+        } else {
+            0
+        };
         // prefers the entries at the start and the trailer at the end
         let length = (bytes.len() - from).max(1);
         let offset = match (target, rng.below(2)) {
@@ -83,18 +87,23 @@ impl Model {
     pub(super) fn flip(&mut self, target: FlipTarget, platter_only: bool, rng: &mut SimRng) {
         let reader = self.engine().reader();
         let Some((file, offset)) = self.aim(target, rng) else { return };
-        if kept_header_copy(&file).contains(&offset) || !self.flipped.insert((file.clone(), offset)) {
+        if kept_header_copy(&file).contains(&offset) || !self.flipped.insert((file.clone(), offset))
+        {
             return;
         }
-        let hit = records(&self.disk.files()[&file]).into_iter().find(|found| found.range().contains(&offset));
+        let hit = records(&self.disk.files()[&file])
+            .into_iter()
+            .find(|found| found.range().contains(&offset));
         if let Some(DiskRecord { header, offset, .. }) = hit {
-            let place = reader.locate(&header.key).map(|place| (file_name(place.superblock), place.offset));
+            let place =
+                reader.locate(&header.key).map(|place| (file_name(place.superblock), place.offset));
             let expectation = self.expectation(name_of(&header.key));
             if header.kind == StoredKind::Tombstone {
                 (expectation.may_reappear, expectation.possible) = (true, true);
                 self.has_damaged_tombstone = true;
             } else if place == Some((file.clone(), offset as u64)) {
-                expectation.damaged = Some((reader.locate(&header.key).expect("just now").superblock, offset as u64));
+                expectation.damaged =
+                    Some((reader.locate(&header.key).expect("just now").superblock, offset as u64));
             }
         }
         self.has_damage = true;
@@ -108,7 +117,8 @@ impl Model {
     }
 
     pub(super) fn make_unreadable(&mut self, rng: &mut SimRng) {
-        let files: Vec<_> = self.disk.files().into_iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
+        let files: Vec<_> =
+            self.disk.files().into_iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
         let Some((file, bytes)) = files.get(rng.below(files.len().max(1))) else { return };
         let block = usize::try_from(BLOCK_BYTES).expect("small");
         let start = rng.below(bytes.len().div_ceil(block)) * block;
@@ -137,7 +147,8 @@ impl Model {
         let files = self.disk.files();
         let hit = |(file, range): &(String, Range<usize>)| {
             let found = files.get(file).map(|bytes| records(bytes)).unwrap_or_default().into_iter();
-            let inside = found.filter(|found| overlap(&found.range(), range) && such(&found.header));
+            let inside =
+                found.filter(|found| overlap(&found.range(), range) && such(&found.header));
             inside.map(|found| name_of(&found.header.key)).collect::<Vec<_>>()
         };
         ranges.iter().flat_map(hit).collect()

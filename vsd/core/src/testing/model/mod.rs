@@ -44,7 +44,10 @@ mod tests {
     fn engine_keeps_its_guarantees_in_random_cases() {
         for seed in 0..CASES {
             if let Err(failure) = run(seed, true) {
-                panic!("{}\n{}\nrepeat it with: cargo model -- --seed {seed}", failure.why, failure.steps);
+                panic!(
+                    "{}\n{}\nrepeat it with: cargo model -- --seed {seed}",
+                    failure.why, failure.steps
+                );
             }
         }
     }

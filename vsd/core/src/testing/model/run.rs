@@ -61,7 +61,8 @@ pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
         max_shrink_iters: if shrink { SHRINK_STEPS } else { 0 },
         ..ProptestConfig::default()
     };
-    let mut runner = TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &bytes));
+    let mut runner =
+        TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &bytes));
     let tree = case().new_tree(&mut runner).expect("every case can be made");
     let seen = RefCell::new(Coverage::default());
     let at = RefCell::new(String::new());
@@ -80,10 +81,13 @@ pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
     });
     match ran {
         Ok(_) => Ok(seen.into_inner()),
-        Err(TestError::Fail(why, case)) => {
-            Err(Box::new(ModelFailure { why: format!("{why}, {}", at.borrow()), steps: describe(&case) }))
+        Err(TestError::Fail(why, case)) => Err(Box::new(ModelFailure {
+            why: format!("{why}, {}", at.borrow()),
+            steps: describe(&case),
+        })),
+        Err(TestError::Abort(why)) => {
+            Err(Box::new(ModelFailure { why: why.to_string(), steps: String::new() }))
         }
-        Err(TestError::Abort(why)) => Err(Box::new(ModelFailure { why: why.to_string(), steps: String::new() })),
     }
 }
 

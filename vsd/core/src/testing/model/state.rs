@@ -49,7 +49,11 @@ impl ChunkExpectation {
     }
 
     pub(super) fn is_settled(&self) -> bool {
-        !(self.is_unchecked || self.may_reappear || self.damaged.is_some() || self.put_in_doubt || self.delete_in_doubt)
+        !(self.is_unchecked
+            || self.may_reappear
+            || self.damaged.is_some()
+            || self.put_in_doubt
+            || self.delete_in_doubt)
     }
 }
 
@@ -176,19 +180,32 @@ impl Model {
             CaseStep::Scrub => self.scrub(),
             CaseStep::Restart { clean } => self.restart(*clean),
             CaseStep::Reboot(seed) => self.reboot(*seed),
-            CaseStep::Kill { during, after, power, full } => self.kill(during, *after, *power, *full),
+            CaseStep::Kill { during, after, power, full } => {
+                self.kill(during, *after, *power, *full)
+            }
             // it could damage a record that is withheld or was not found, and the model would not know which
-            CaseStep::Flip { .. } if self.expectations.iter().any(|expectation| expectation.is_unchecked) => {}
-            CaseStep::Flip { target, platter_only, seed } => self.flip(*target, *platter_only, &mut SimRng(*seed)),
+            CaseStep::Flip { .. }
+                if self.expectations.iter().any(|expectation| expectation.is_unchecked) => {}
+            CaseStep::Flip { target, platter_only, seed } => {
+                self.flip(*target, *platter_only, &mut SimRng(*seed))
+            }
             CaseStep::Unreadable(seed) => self.make_unreadable(&mut SimRng(*seed)),
             CaseStep::Enospc(bytes) => {
                 self.may_be_full = true;
                 self.disk.with_faults(|faults| faults.enospc_after = Some(*bytes));
             }
-            CaseStep::FailSync(after) => self.disk.with_faults(|faults| faults.sync_fails_after = Some(*after)),
-            CaseStep::FailRead(after) => self.disk.with_faults(|faults| faults.read_fails_after = Some(*after)),
-            CaseStep::FailWrite(after) => self.disk.with_faults(|faults| faults.write_fails_after = Some(*after)),
-            CaseStep::FailPunch(after) => self.disk.with_faults(|faults| faults.punch_fails_after = Some(*after)),
+            CaseStep::FailSync(after) => {
+                self.disk.with_faults(|faults| faults.sync_fails_after = Some(*after))
+            }
+            CaseStep::FailRead(after) => {
+                self.disk.with_faults(|faults| faults.read_fails_after = Some(*after))
+            }
+            CaseStep::FailWrite(after) => {
+                self.disk.with_faults(|faults| faults.write_fails_after = Some(*after))
+            }
+            CaseStep::FailPunch(after) => {
+                self.disk.with_faults(|faults| faults.punch_fails_after = Some(*after))
+            }
             CaseStep::FillUp(free_bytes) => {
                 self.may_be_full = true;
                 self.disk.fill_up_to(*free_bytes);
@@ -229,8 +246,15 @@ impl Model {
         self.open();
     }
 
-    pub(super) fn kill(&mut self, during: &KillPoint, after: usize, power: Option<u64>, full: bool) {
-        self.failed_fsync |= matches!(self.engine().read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
+    pub(super) fn kill(
+        &mut self,
+        during: &KillPoint,
+        after: usize,
+        power: Option<u64>,
+        full: bool,
+    ) {
+        self.failed_fsync |=
+            matches!(self.engine().read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
         self.killing = true;
         // a sync may fail without anyone noticing
         let sync_fails_after = self.faults().sync_fails_after;
@@ -264,8 +288,8 @@ impl Model {
         if clean {
             engine.close();
         }
-        self.failed_fsync |=
-            !self.killing && matches!(reader.stats().read_only_reason, Some(ReadOnlyReason::FailedFsync(_)));
+        self.failed_fsync |= !self.killing
+            && matches!(reader.stats().read_only_reason, Some(ReadOnlyReason::FailedFsync(_)));
     }
 
     pub(super) fn open(&mut self) {
@@ -280,14 +304,17 @@ impl Model {
         self.has_damage |= uncertain;
         self.read_all = !uncertain && self.unreadable.is_empty();
         self.withholding = engine.read_only_reason().is_some();
-        self.failed_fsync |= matches!(engine.read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
+        self.failed_fsync |=
+            matches!(engine.read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
         self.engine = Some(engine);
         self.skip.clear();
         self.moves_in_doubt = false;
         let unreadable = self.names_in(&self.unreadable, |_| true);
-        let everything: Vec<_> = self.disk.files().into_keys().map(|file| (file, 0..usize::MAX)).collect();
+        let everything: Vec<_> =
+            self.disk.files().into_keys().map(|file| (file, 0..usize::MAX)).collect();
         let is_tombstone = |header: &RecordHeader| header.kind == StoredKind::Tombstone;
-        let lost_tombstones = self.names_in(if uncertain { &everything } else { &self.unreadable }, is_tombstone);
+        let lost_tombstones =
+            self.names_in(if uncertain { &everything } else { &self.unreadable }, is_tombstone);
         for (expectation, name) in self.expectations.iter_mut().zip(0..) {
             expectation.is_unchecked = self.withholding || uncertain || unreadable.contains(&name);
             if lost_tombstones.contains(&name) && !expectation.promised {
@@ -328,18 +355,27 @@ impl Model {
                 !refused
                     || matches!(
                         answer,
-                        Ok(WriteOutcome::AlreadyDurable | WriteOutcome::Absent) | Err(WriteError::ReadOnly(_))
+                        Ok(WriteOutcome::AlreadyDurable | WriteOutcome::Absent)
+                            | Err(WriteError::ReadOnly(_))
                     ),
                 "DSK-1: {answer:?} for {change:?} after the directory stopped taking writes"
             );
             match answer {
                 Err(WriteError::ReadOnly(_)) => {
-                    assert!(self.killing || self.engine().read_only_reason().is_some(), "DSK-1: refused once only");
+                    assert!(
+                        self.killing || self.engine().read_only_reason().is_some(),
+                        "DSK-1: refused once only"
+                    );
                 }
                 Err(WriteError::Full) => {
-                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is reported as full")
+                    assert!(
+                        self.may_be_full || writes_fail,
+                        "DSK-1: an empty disk is reported as full"
+                    )
                 }
-                Err(WriteError::Io(error)) => assert!(writes_fail, "DSK-1: {change:?} failed without cause: {error}"),
+                Err(WriteError::Io(error)) => {
+                    assert!(writes_fail, "DSK-1: {change:?} failed without cause: {error}")
+                }
                 Ok(_) => {}
             }
             match change {
@@ -347,15 +383,25 @@ impl Model {
                 ChunkChange::Delete(name) => {
                     self.judge_delete(*name, answer, first);
                     let full = matches!(answer, Err(WriteError::Full));
-                    assert!(!full || deletes_left == 0, "ENG-SPACE: no room for a delete, {deletes_left} blocks kept");
+                    assert!(
+                        !full || deletes_left == 0,
+                        "ENG-SPACE: no room for a delete, {deletes_left} blocks kept"
+                    );
                     deletes_left = deletes_left.saturating_sub(u64::from(answer.is_ok()));
                 }
             }
         }
         let created = answers.iter().any(|answer| matches!(answer, Ok(WriteOutcome::Created)));
-        if created && self.case.can_allocate && !self.killing && self.engine().read_only_reason().is_none() {
-            let deletes = changes.iter().filter(|change| matches!(change, ChunkChange::Delete(_))).count() as u64;
-            let (kept, wanted) = (self.reserve_blocks(), self.case.reserve_blocks - RECORDS_START / BLOCK_BYTES);
+        if created
+            && self.case.can_allocate
+            && !self.killing
+            && self.engine().read_only_reason().is_none()
+        {
+            let deletes =
+                changes.iter().filter(|change| matches!(change, ChunkChange::Delete(_))).count()
+                    as u64;
+            let (kept, wanted) =
+                (self.reserve_blocks(), self.case.reserve_blocks - RECORDS_START / BLOCK_BYTES);
             assert!(
                 kept + deletes >= wanted,
                 "ENG-SPACE: a chunk was taken, and only {kept} of {wanted} blocks are kept"
@@ -383,7 +429,12 @@ impl Model {
         self.engine().reader().stats().reserve_bytes / BLOCK_BYTES
     }
 
-    pub(super) fn judge_put(&mut self, name: u8, answer: &Result<WriteOutcome, WriteError>, known_good: bool) {
+    pub(super) fn judge_put(
+        &mut self,
+        name: u8,
+        answer: &Result<WriteOutcome, WriteError>,
+        known_good: bool,
+    ) {
         let expectation = &mut self.expectations[usize::from(name)];
         match answer {
             Ok(WriteOutcome::Created) => {
@@ -409,7 +460,12 @@ impl Model {
         }
     }
 
-    pub(super) fn judge_delete(&mut self, name: u8, answer: &Result<WriteOutcome, WriteError>, first: bool) {
+    pub(super) fn judge_delete(
+        &mut self,
+        name: u8,
+        answer: &Result<WriteOutcome, WriteError>,
+        first: bool,
+    ) {
         // an unreadable file may hold it
         let read_all = self.read_all;
         let expectation = &mut self.expectations[usize::from(name)];
@@ -423,7 +479,9 @@ impl Model {
                 self.count("deleted");
             }
             Ok(WriteOutcome::Absent) => {
-                let excused = !expectation.promised || expectation.damaged.is_some() || expectation.is_unchecked;
+                let excused = !expectation.promised
+                    || expectation.damaged.is_some()
+                    || expectation.is_unchecked;
                 assert!(excused, "DUR-1: {name} is reported as absent");
                 expectation.promised = false;
                 self.count("absent");
@@ -472,11 +530,18 @@ impl Model {
                 Ok(WriteOutcome::Moved) => self.count("moved"),
                 Ok(WriteOutcome::Outdated) => self.count("outdated"),
                 Ok(other) => panic!("{other:?} is no answer to a move"),
-                Err(WriteError::Io(error)) => assert!(writes_fail, "DSK-1: a move failed without cause: {error}"),
-                Err(WriteError::Full) => {
-                    assert!(self.may_be_full || writes_fail, "DSK-1: an empty disk is reported as full")
+                Err(WriteError::Io(error)) => {
+                    assert!(writes_fail, "DSK-1: a move failed without cause: {error}")
                 }
-                Err(WriteError::ReadOnly(_)) => assert!(self.killing || self.engine().read_only_reason().is_some()),
+                Err(WriteError::Full) => {
+                    assert!(
+                        self.may_be_full || writes_fail,
+                        "DSK-1: an empty disk is reported as full"
+                    )
+                }
+                Err(WriteError::ReadOnly(_)) => {
+                    assert!(self.killing || self.engine().read_only_reason().is_some())
+                }
             }
             failed |= answer.is_err();
         }
@@ -513,14 +578,17 @@ impl Model {
         let carry = CompactionStep { bytes: 1 << 20, between: vec![], retires_early: false };
         for _ in 0..100 {
             let reader = self.engine().reader();
-            if self.carrying.is_none() && !matches!(Compaction::plan(&reader, GARBAGE_PERCENT, &self.skip), Ok(Some(_)))
+            if self.carrying.is_none()
+                && !matches!(Compaction::plan(&reader, GARBAGE_PERCENT, &self.skip), Ok(Some(_)))
             {
                 return;
             }
             let before = self.engine().reader().stats();
             self.compact(&carry);
             let after = self.engine().reader().stats();
-            if (before.retired_superblocks, before.moved_bytes) == (after.retired_superblocks, after.moved_bytes) {
+            if (before.retired_superblocks, before.moved_bytes)
+                == (after.retired_superblocks, after.moved_bytes)
+            {
                 return;
             }
         }

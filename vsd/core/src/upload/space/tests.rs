@@ -16,8 +16,12 @@ const MIB: u64 = 1 << 20;
 
 /// A layout with these nodes, and one more without weight.
 fn layout(nodes: usize) -> Layout {
-    let node =
-        |id| LayoutNode { id: NodeId(id), zone: String::new(), weight_milli: 1_000, desired_state: DesiredState::In };
+    let node = |id| LayoutNode {
+        id: NodeId(id),
+        zone: String::new(),
+        weight_milli: 1_000,
+        desired_state: DesiredState::In,
+    };
     let mut all: Vec<_> = (1..=nodes as u64).map(node).collect();
     all.push(LayoutNode { desired_state: DesiredState::Draining, ..node(99) });
     let slot = (0..u16::try_from(nodes.min(5)).expect("few")).collect();
@@ -27,12 +31,20 @@ fn layout(nodes: usize) -> Layout {
 /// Disks with this much room.
 fn left(mib: u64) -> DiskUsage {
     let total_bytes = 1_000 * MIB;
-    DiskUsage { used_bytes: total_bytes / 100 * FULL_PERCENT - mib * MIB, total_bytes, reported_available_bytes: None }
+    DiskUsage {
+        used_bytes: total_bytes / 100 * FULL_PERCENT - mib * MIB,
+        total_bytes,
+        reported_available_bytes: None,
+    }
 }
 
 /// The same as reported by the node.
 fn reported(mib: u64) -> DiskUsage {
-    DiskUsage { used_bytes: 400 * MIB, total_bytes: 1_000 * MIB, reported_available_bytes: Some(mib * MIB) }
+    DiskUsage {
+        used_bytes: 400 * MIB,
+        total_bytes: 1_000 * MIB,
+        reported_available_bytes: Some(mib * MIB),
+    }
 }
 
 fn group(scheme: Scheme) -> ChunkGroup {
@@ -84,15 +96,18 @@ proptest! {
 #[test]
 fn a_stripe_needs_a_third_more_than_its_data() {
     let usage: BTreeMap<_, _> = (1..=5).map(|id| (NodeId(id), left(8))).collect();
-    let check = |mib: u64| check_capacity(mib * MIB, Scheme::ERASURE_CODED, &layout(5), &usage).is_ok();
+    let check =
+        |mib: u64| check_capacity(mib * MIB, Scheme::ERASURE_CODED, &layout(5), &usage).is_ok();
     assert!(check(150) && !check(151), "five nodes take 40 MiB each");
 }
 
 #[test]
 fn error_lists_free_space_per_node() {
-    let full = DiskUsage { used_bytes: 48 * MIB, total_bytes: 48 * MIB, reported_available_bytes: None };
+    let full =
+        DiskUsage { used_bytes: 48 * MIB, total_bytes: 48 * MIB, reported_available_bytes: None };
     let usage = BTreeMap::from([(NodeId(1), left(3)), (NodeId(2), full), (NodeId(3), reported(0))]);
-    let shortage = check_capacity(70 * MIB, Scheme::REPLICATED, &layout(3), &usage).expect_err("no room");
+    let shortage =
+        check_capacity(70 * MIB, Scheme::REPLICATED, &layout(3), &usage).expect_err("no room");
     let failure = Failure::from(shortage);
     assert_eq!(
         (failure.code, failure.what.as_str()),
@@ -104,6 +119,14 @@ fn error_lists_free_space_per_node() {
         "n3: 0 B free below its limit of 40 % of 1000.0 MiB",
     ];
     assert_eq!(failure.why, why);
-    assert_eq!(check_capacity(0, Scheme::REPLICATED, &layout(3), &usage), Ok(()), "nobody said how large it is");
-    assert_eq!(check_capacity(u64::MAX, Scheme::REPLICATED, &layout(3), &BTreeMap::new()), Ok(()), "nothing is known");
+    assert_eq!(
+        check_capacity(0, Scheme::REPLICATED, &layout(3), &usage),
+        Ok(()),
+        "nobody said how large it is"
+    );
+    assert_eq!(
+        check_capacity(u64::MAX, Scheme::REPLICATED, &layout(3), &BTreeMap::new()),
+        Ok(()),
+        "nothing is known"
+    );
 }
